@@ -86,6 +86,10 @@ pub enum Act {
         error: Option<String>,
     },
     SaysDone,
+    /// The job has ended too early, and threads that began at the entry's line have not.
+    StillRuns {
+        threads: usize,
+    },
 }
 
 impl Entry {
@@ -132,11 +136,17 @@ impl Entry {
                 quoted(name)
             ),
             Act::Reduces { key, wrong: None } => format!("begins to reduce {key:?}"),
-            Act::Reduces { key, wrong: Some(WrongValues { count, expected, .. }) } => {
+            Act::Reduces { key, wrong: Some(WrongValues { count, expected, inputs, .. }) } => {
                 match expected {
                     0 => format!("reduces {key:?}, which a sequential run does not have"),
+                    _ if count > expected => {
+                        format!("reduces {key:?} with {count} values instead of {expected}")
+                    }
                     _ if count == expected => format!("reduces {key:?} with changed values"),
-                    _ => format!("reduces {key:?}: it has {expected} values, but gets {count}"),
+                    _ => format!(
+                        "reduces {key:?} with {count} of its {expected} values, which are in \
+                         {inputs} of the inputs"
+                    ),
                 }
             }
             Act::Sends { request } => format!("sends {request}"),
@@ -152,6 +162,8 @@ impl Entry {
             Act::Returns { error: None } => String::from("returns"),
             Act::Returns { error: Some(error) } => format!("returns an error: {error}"),
             Act::SaysDone => String::from("returns true from done()"),
+            Act::StillRuns { threads: 1 } => String::from("still runs a thread, started at"),
+            Act::StillRuns { threads } => format!("still runs {threads} threads, started at"),
         }
     }
 

@@ -3,7 +3,7 @@
 use crate::apps::Workload;
 use crate::files::Files;
 use mr::{App, Folder};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 pub const OUTPUT_PREFIX: &str = "mr-out-";
@@ -14,6 +14,7 @@ const SHOWN_CHARACTERS: usize = 110;
 pub struct Expected {
     keys: BTreeMap<String, Group>,
     reduces: usize,
+    inputs: BTreeSet<String>,
 }
 
 /// What belongs to one key.
@@ -25,7 +26,7 @@ struct Group {
     line: String,
 }
 
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub struct WrongOutput {
     pub what: String,
     /// The file with a wrong line, or `None` if lines are only missing.
@@ -33,6 +34,14 @@ pub struct WrongOutput {
     pub key: Option<String>,
     /// An input that has this key.
     pub input: Option<Arc<str>>,
+    /// Whether all missing lines are in files that are named like output, but do not count.
+    pub is_misnamed: bool,
+}
+
+/// Files that do not count, and the number of missing lines in them.
+struct Strays {
+    names: Vec<String>,
+    lines: usize,
 }
 
 /// The values of a key differ from those of a sequential run.
@@ -40,18 +49,28 @@ pub struct WrongOutput {
 pub struct WrongValues {
     pub count: usize,
     pub expected: usize,
+    /// The number of inputs that have the key.
+    pub inputs: usize,
     /// The input of a missing or repeated value, if only one input has that value.
     pub input: Option<Arc<str>>,
 }
 
 /// Compares the output in a folder with a sequential run.
 pub fn check_output(workload: &Workload, folder: &dyn Folder) -> Result<(), String> {
+    let expected = Expected::of(workload);
     let mut files = Files::default();
-    for number in 0..workload.reduces {
-        let name = format!("{OUTPUT_PREFIX}{number}");
-        files.add(&name, &folder.read(&name).unwrap_or_default());
+    let names = folder.list().map_err(|error| format!("cannot list the folder: {error}"))?;
+    let (outputs, others): (Vec<_>, Vec<_>) = names.iter().partition(|it| expected.counts(it));
+    // The other files may be large, and matter only for a message.
+    for names in [outputs, others] {
+        for name in names {
+            files.add(name, &folder.read(name).unwrap_or_default());
+        }
+        if expected.compare(&files).is_none() {
+            return Ok(());
+        }
     }
-    Expected::of(workload).compare(&files).map_or(Ok(()), |wrong| Err(wrong.what))
+    expected.compare(&files).map_or(Ok(()), |wrong| Err(wrong.what))
 }
 
 impl Expected {
@@ -68,7 +87,12 @@ impl Expected {
         for (key, group) in &mut keys {
             group.line = format!("{key} {}", workload.app.reduce(key, &group.values));
         }
-        Expected { keys, reduces: workload.reduces }
+        let inputs = workload.inputs.iter().map(|(name, _)| name.clone()).collect();
+        Expected { keys, reduces: workload.reduces, inputs }
+    }
+
+    fn counts(&self, name: &str) -> bool {
+        (0..self.reduces).any(|number| name == format!("{OUTPUT_PREFIX}{number}"))
     }
 
     pub fn key_count(&self) -> usize {
@@ -92,19 +116,67 @@ impl Expected {
                 }
             }
         }
-        let (line, &key) = missing.first_key_value()?;
+        let key = *missing.values().next()?;
         let count = format!("{} of {} lines", missing.len(), self.keys.len());
-        let absent = match &absent[..] {
+        let strays = self.strays(files, &missing);
+        let remark = match &absent[..] {
+            _ if !strays.names.is_empty() => self.describe(&strays, missing.len()),
             [_] | [_, _] => format!(". There is no {}", absent.join(" and no ")),
             all if all.len() == self.reduces => format!(". There is no file {OUTPUT_PREFIX}N"),
-            _ => String::new(),
+            [] => String::new(),
+            all => format!(". These files are absent: {}", listed(all)),
+        };
+        // Beside files that count, `mr-out-3.tmp` is only waiting to be renamed.
+        let is_meant_as_output = |name: &String| {
+            is_output(name) || is_named_like_output(name) && absent.len() == self.reduces
         };
         Some(WrongOutput {
-            what: format!("the output lacks {count}, such as {}{absent}", quoted(line)),
+            what: format!("the output lacks {count}, such as that of the key {key:?}{remark}"),
             file: None,
             key: Some(key.clone()),
             input: self.keys[key].inputs.first().cloned(),
+            is_misnamed: strays.lines == missing.len()
+                && strays.names.iter().all(is_meant_as_output),
         })
+    }
+
+    /// Finds the files that do not count, but contain missing lines and nothing else.
+    fn strays(&self, files: &Files, missing: &BTreeMap<&str, &String>) -> Strays {
+        let mut found: BTreeMap<&String, BTreeSet<&str>> = BTreeMap::new();
+        for (name, position) in &files.names {
+            let text = String::from_utf8_lossy(&files.all[*position].bytes);
+            let lines = text.lines().filter(|line| !line.is_empty());
+            let lines = lines.map(|line| missing.get_key_value(line).map(|(line, _)| *line));
+            let lines: BTreeSet<&str> = lines.collect::<Option<_>>().unwrap_or_default();
+            if !lines.is_empty() && !self.counts(name) && !self.inputs.contains(name) {
+                found.insert(name, lines);
+            }
+        }
+        let count = |found: &BTreeMap<_, BTreeSet<&str>>| {
+            found.values().flatten().collect::<BTreeSet<_>>().len()
+        };
+        // The pair of a word that occurs once may look like its line of output.
+        let like_output = found.iter().filter(|(name, _)| is_named_like_output(name));
+        if like_output.count() > 0 || count(&found) < missing.len() {
+            found.retain(|name, _| is_named_like_output(name));
+        }
+        let mut names: Vec<String> = found.keys().map(|name| name.to_string()).collect();
+        names.sort_by_key(String::len);
+        Strays { names, lines: count(&found) }
+    }
+
+    fn describe(&self, strays: &Strays, missing: usize) -> String {
+        let which = match strays.lines {
+            1 if missing == 1 => String::from("It is"),
+            all if all == missing => String::from("They are"),
+            1 => String::from("One of them is"),
+            some => format!("{some} of them are"),
+        };
+        let counted = match self.reduces {
+            1 => format!("{OUTPUT_PREFIX}0 counts"),
+            all => format!("{OUTPUT_PREFIX}0 to {OUTPUT_PREFIX}{} count", all.saturating_sub(1)),
+        };
+        format!(". {which} in {}, but only {counted}", listed(&strays.names))
     }
 
     fn wrong_line(&self, file: String, line: &str) -> WrongOutput {
@@ -121,7 +193,7 @@ impl Expected {
             what: format!("the file {file} has {}{problem}", quoted(line)),
             file: Some(file),
             key: meant.map(|(key, _)| key.clone()),
-            input: None,
+            ..WrongOutput::default()
         }
     }
 
@@ -137,7 +209,26 @@ impl Expected {
         }
         let unique = position.filter(|&at| copies(&group.values, &group.values[at]) == 1);
         let input = unique.map(|position| group.inputs[position].clone());
-        Some(WrongValues { count: values.len(), expected: group.values.len(), input })
+        let inputs = BTreeSet::from_iter(&group.inputs).len();
+        Some(WrongValues { count: values.len(), expected: group.values.len(), inputs, input })
+    }
+}
+
+/// The course's script reads all files whose names begin like this.
+fn is_named_like_output(name: &str) -> bool {
+    name.starts_with(OUTPUT_PREFIX.trim_end_matches('-'))
+}
+
+pub fn is_output(name: &str) -> bool {
+    name.strip_prefix(OUTPUT_PREFIX).is_some_and(|number| number.parse::<usize>().is_ok())
+}
+
+pub fn listed(names: &[String]) -> String {
+    match names {
+        [first, second, _, .., last] => {
+            format!("{first}, {second}, .., {last} ({} files)", names.len())
+        }
+        _ => names.join(", "),
     }
 }
 
@@ -169,11 +260,40 @@ mod tests {
     #[test]
     fn a_missing_repeated_or_wrong_line_is_named() {
         let beside_a = |name, text| problem(&[("mr-out-0", "a 1 text-0\n"), (name, text)]).unwrap();
-        assert!(
-            beside_a("mr-out-2", "b 1 text-0").ends_with("\"b 1 text-0\". There is no mr-out-1")
-        );
+        assert!(beside_a("draft", "b 1").ends_with("key \"b\". There is no mr-out-1"));
         assert!(beside_a("mr-out-1", "a 1 text-0").ends_with("which the output has twice"));
         assert!(beside_a("mr-out-1", "b\t1").ends_with("instead of \"b 1 text-0\""));
         assert!(beside_a("mr-out-1", "bc 1").ends_with("which begins with no key"));
+    }
+
+    #[test]
+    fn missing_lines_are_found_in_files_that_do_not_count() {
+        for name in ["mr-out-2", "mr-out-1.txt", "mr-out-01", "ready-1"] {
+            let problem = problem(&[("mr-out-0", "a 1 text-0\n"), (name, "b 1 text-0")]).unwrap();
+            let end = format!("It is in {name}, but only mr-out-0 to mr-out-1 count");
+            assert!(problem.ends_with(&end), "{problem}");
+        }
+        let some = problem(&[("mr-out-7", "b 1 text-0")]).unwrap();
+        assert!(some.contains("One of them is in mr-out-7"), "{some}");
+    }
+
+    #[test]
+    fn a_draft_beside_files_that_count_is_not_misnamed_output() {
+        let is_misnamed = |names: [&str; 2]| {
+            let mut files = Files::default();
+            files.add(names[0], b"a 1 text-0");
+            files.add(names[1], b"b 1 text-0");
+            Expected::of(&Workload::keys(&["a", "b"], 1, 2)).compare(&files).unwrap().is_misnamed
+        };
+        assert!(is_misnamed(["mr-out-1", "mr-out-2"]));
+        assert!(is_misnamed(["mr-out-0.txt", "mr-out-1.txt"]));
+        assert!(!is_misnamed(["mr-out-0", "mr-out-1.tmp"]));
+        assert!(!is_misnamed(["ready-0", "ready-1"]));
+    }
+
+    #[test]
+    fn an_intermediate_file_that_looks_like_some_of_the_output_is_not_named() {
+        let problem = problem(&[("mr-0-1", "b 1 text-0")]).unwrap();
+        assert!(problem.ends_with("There is no mr-out-0 and no mr-out-1"), "{problem}");
     }
 }

@@ -1,11 +1,12 @@
 //! What the runtime and the report must know about the jobs of a test. The report reads it when
 //! the test's world has ended, so nothing here belongs to that world.
 
-use crate::journal::{Act, Entry, Who};
+use crate::journal::{Act, Entry, Site, Who};
 use crate::story::{self, Focus};
 use course::{Note, NoteId, ToldStory};
 use labrt::record::atomic::Flag;
 use labrt::record::{Mutex, off_the_record};
+use labrt::source::{Owner, owner_of};
 use labrt::thread;
 use labrt::world::{self, Failure, FailureKind, Processes};
 use std::collections::BTreeMap;
@@ -112,6 +113,26 @@ impl Roster {
         panics.into_iter().for_each(harness::note_once);
     }
 
+    /// Adds to a job's journal the threads that the solution has started, and that have not ended.
+    pub fn note_running_threads(&self, job: &Arc<JobRecord>) {
+        off_the_record(|| {
+            let mut counts: BTreeMap<(Arc<str>, Site), usize> = BTreeMap::new();
+            for thread in world::server_thread_details() {
+                let is_own = |site: &Site| owner_of(site.file().as_ref()) == Owner::User;
+                if let Some(site) = thread.spawned_at.filter(is_own) {
+                    *counts.entry((thread.server, site)).or_default() += 1;
+                }
+            }
+            for ((label, site), threads) in counts {
+                let member = self.member(&label).filter(|it| Arc::ptr_eq(&it.job, job));
+                if let Some(member) = member.filter(|it| !it.is_gone.get()) {
+                    let with_site = |entry| Entry { site: Some(site), ..entry };
+                    member.note_with(Act::StillRuns { threads }, with_site);
+                }
+            }
+        });
+    }
+
     pub fn story_of(&self, failure: &Failure) -> Option<ToldStory> {
         let of_check = self.failed.lock().clone().filter(|_| failure.kind != FailureKind::Panic);
         let (job, focus) = of_check.or_else(|| {
@@ -124,7 +145,9 @@ impl Roster {
         let entries = job.entries.lock();
         let entries = if entries.len() < MAX_ENTRIES { &entries[..] } else { &[] };
         let mut story = story::tell(entries, &focus);
-        story.heading.extend(job.number.map(|number| format!(", in job J{number}")));
+        if let Some(number) = job.number {
+            story.heading = format!("in job J{number}: {}", story.heading);
+        }
         story.servers = members.iter().map(|member| member.label.clone()).collect();
         Some(story)
     }

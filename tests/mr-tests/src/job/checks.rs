@@ -79,7 +79,7 @@ impl Job {
             && let Some(wrong) = self.expected.compare(&files)
         {
             proved_wrong();
-            self.fail(failure!(OutputStays, "{}", wrong.what), Focus::LastActOf(who));
+            self.fail(failure!(OutputStays, "after done(), {}", wrong.what), Focus::LastActOf(who));
         }
         result
     }
@@ -88,7 +88,9 @@ impl Job {
         let files = self.files.lock();
         if let Some(wrong) = self.expected.compare(&files) {
             proved_wrong();
-            self.fail(failure!(OutputRight, "{}", wrong.what), Focus::Output(wrong));
+            self.roster.note_running_threads(&self.record);
+            let failure = failure!(OutputRight, "done() has returned true, but {}", wrong.what);
+            self.fail(failure, Focus::Output(wrong));
         }
         self.record.is_done.set(true);
         drop(files);
@@ -103,6 +105,11 @@ impl Job {
             && !self.are_checks_over.get()
             && let Some(wrong) = self.expected.compare(&files).filter(|wrong| wrong.file.is_none())
         {
+            self.roster.note_running_threads(&self.record);
+            // The worker is right to return, if only the names of the files are wrong.
+            if wrong.is_misnamed {
+                return self.fail(failure!(OutputRight, "{}", wrong.what), Focus::Output(wrong));
+            }
             let failure = failure!(WorkersStay, "{who} has returned, but {}", wrong.what);
             self.fail(failure, Focus::EarlyReturn(who, wrong));
         }

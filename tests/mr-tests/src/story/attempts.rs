@@ -4,7 +4,7 @@
 //! the request after it is its *report*. All numbers here are positions in the journal.
 
 use crate::journal::{Act, Entry, Who};
-use crate::output::OUTPUT_PREFIX;
+use crate::output::is_output;
 use std::collections::BTreeSet;
 
 #[derive(Default, PartialEq)]
@@ -71,6 +71,7 @@ fn of_worker(entries: &[Entry], who: Who) -> Vec<Attempt<'_>> {
         }
         let open = all.last_mut().filter(|attempt| attempt.report.is_none());
         match (&entry.act, open) {
+            (Act::StillRuns { .. }, _) => {}
             (Act::Gets { .. }, _) => order = Some(at),
             (Act::Sends { .. }, Some(attempt)) => attempt.report = Some(at),
             (_, Some(attempt)) => attempt.faults.push(at),
@@ -129,8 +130,4 @@ impl<'e> Attempt<'e> {
             .iter()
             .find_map(|mark| if let Mark::Output(name) = mark { Some(*name) } else { None })
     }
-}
-
-pub fn is_output(name: &str) -> bool {
-    name.strip_prefix(OUTPUT_PREFIX).is_some_and(|number| number.parse::<usize>().is_ok())
 }

@@ -1,10 +1,10 @@
 //! Chooses the task of a story. It begins at the attempt in which the failure shows, and follows a
 //! bad read or a wrong value back to the task that made the file.
 
-use super::attempts::{Attempt, Mark, is_output};
+use super::attempts::{Attempt, Mark};
 use super::{Focus, Journal};
 use crate::journal::{Act, Who};
-use crate::output::WrongOutput;
+use crate::output::{WrongOutput, is_output};
 
 #[derive(Default)]
 pub struct Subject<'j> {
