@@ -71,7 +71,7 @@ fn check_appends(
     let missing = progress.iter().find(|(_, (next, count))| next < count);
     let Some((client, (next, _))) = missing else { return Ok(()) };
     let missing = element(*client, *next);
-    let what = format!("the append of {missing:?} is missing: it was lost, or the read is stale");
+    let what = format!("the append of {missing:?} is missing");
     Err(AppendError {
         property: CauseId::ReadsLastWrite,
         what,
@@ -112,7 +112,7 @@ fn take_element(
             "appends are out of order: {found:?} is at byte {place}, before {due:?}"
         ))),
         Ordering::Greater => {
-            let what = format!("the append of {due:?} is lost");
+            let what = format!("the append of {due:?} is missing");
             Err(AppendError { element: Some(("missing_append", due)), ..wrong(what) })
         }
     }
@@ -138,15 +138,15 @@ pub(crate) fn describe_value(value: &str) -> String {
 /// Describes in one line how two values differ, no matter how long they are.
 pub(crate) fn describe_difference(expected: &str, found: &str) -> String {
     if expected.len() <= SHOWN_IN_FULL_BYTES && found.len() <= SHOWN_IN_FULL_BYTES {
-        return format!("expected {expected:?}, got {found:?}");
+        return format!("got {found:?}, expected {expected:?}");
     }
     let pairs = expected.bytes().zip(found.bytes());
     let same = pairs.take_while(|(one, other)| one == other).count();
     let (lacks, has) = (excerpt(expected, same), excerpt(found, same));
     let (long, longer) = (expected.len(), found.len());
     format!(
-        "expected {long} bytes, got {longer}; they differ from byte {same} on: expected {lacks}, \
-         got {has}"
+        "got {longer} bytes, expected {long}; they differ from byte {same} on: got {has}, \
+         expected {lacks}"
     )
 }
 

@@ -207,7 +207,7 @@ pub fn speed(max_raft_state: Option<usize>) -> ScenarioResult {
         let taken = began.elapsed();
         cluster.ensure(taken <= most * TIMED_OPERATIONS, || {
             let each = taken / (number + 1);
-            failure!(OperationSpeed, "each takes {each:.1?} (limit {most:.1?})")
+            failure!(OperationSpeed, "an operation takes {each:.1?} on average (limit {most:.1?})")
         });
     }
     let value = client.get("x");

@@ -93,7 +93,7 @@ fn one_partition_3a() {
         start("reader", READ, reader, done, |client| drop(client.get("1")));
         if let Ok(what) = ends.recv_timeout(NO_PROGRESS) {
             proved_wrong();
-            cluster.fail(failure!(MinorityStalls, "{what} returned there"));
+            cluster.fail(failure!(MinorityStalls, "{what} returned in a minority"));
         }
         free.check("1", "14");
         free.put("1", "16");
@@ -142,7 +142,10 @@ fn check_all_done(cluster: &Cluster, ends: &Receiver<&'static str>) {
         let left = deadline.saturating_duration_since(Instant::now());
         let Ok(what) = ends.recv_timeout(left) else {
             let (waiting, limit) = (waiting.join(" and "), HEALED.as_secs());
-            cluster.fail(failure!(DoneAfterHealing, "{waiting} did not return within {limit} s"));
+            cluster.fail(failure!(
+                DoneAfterHealing,
+                "{waiting} did not return within {limit} s after the partition had healed"
+            ));
         };
         waiting.retain(|other| *other != what);
     }

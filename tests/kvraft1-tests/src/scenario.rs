@@ -120,7 +120,7 @@ pub fn speed(max_raft_state: Option<usize>) -> ScenarioResult {
         let taken = began.elapsed();
         cluster.ensure(taken <= TIME_PER_PUT * TIMED_PUTS, || {
             let each = taken / (version + 1);
-            failure!(OperationSpeed, "each takes {each:.1?} (limit {TIME_PER_PUT:.1?})")
+            failure!(OperationSpeed, "a put takes {each:.1?} on average (limit {TIME_PER_PUT:.1?})")
         });
     }
     client.expect("k", Some((&format!("v{}", TIMED_PUTS - 1), TIMED_PUTS.into())));

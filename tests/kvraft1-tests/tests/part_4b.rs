@@ -56,7 +56,9 @@ fn one_partition_4b() {
         sleep(ELECTION_TIMEOUT);
         for task in &mut waiting {
             let has_ended = task.ends_within(Duration::ZERO);
-            cluster.ensure(!has_ended, || failure!(MinorityStalls, "{} has ended", task.what()));
+            cluster.ensure(!has_ended, || {
+                failure!(MinorityStalls, "{} has ended in a minority", task.what())
+            });
         }
         of_majority.expect("1", Some(("14", version)));
         let version = of_majority.write("1", "16");

@@ -62,7 +62,7 @@ fn snapshot_size_4c() {
         cluster.check_raft_state(MAX_RAFT_STATE);
         let size = cluster.largest_snapshot();
         cluster.ensure(size <= MAX_SNAPSHOT, || {
-            failure!(SnapshotSize, "one is {size} bytes (limit {MAX_SNAPSHOT})")
+            failure!(SnapshotSize, "a snapshot has {size} bytes (limit {MAX_SNAPSHOT})")
         });
         cluster.history.finish()
     });

@@ -199,7 +199,7 @@ impl Cluster {
         if let Some(value) = value {
             self.fail(failure!(
                 AppliedWithoutMajority,
-                "expected nothing at index {index} ({why}), but {count} servers applied {value}"
+                "{count} servers applied {value} at index {index}, although {why}"
             ));
         }
     }
@@ -244,7 +244,7 @@ impl Cluster {
             (count, _) => {
                 let what = failure!(
                     NotApplied,
-                    "expected {servers} servers to apply index {index}, but only {count} did"
+                    "only {count} of the {servers} servers that should apply index {index} did"
                 );
                 self.fail_since(since, what.at_index(index.0))
             }

@@ -28,10 +28,7 @@ impl Cluster {
                 return leader;
             }
         }
-        let failure = failure!(
-            NoLeader,
-            "expected one leader among the connected servers within 5 s, got none"
-        );
+        let failure = failure!(NoLeader, "no leader among the connected servers within 5 s");
         self.fail_since(since, failure)
     }
 
@@ -45,8 +42,7 @@ impl Cluster {
             if term != expected {
                 self.fail(failure!(
                     TermsDiffer,
-                    "expected the same term everywhere, but {first} is in term {expected} and \
-                     {server} in term {term}"
+                    "{first} is in term {expected}, but {server} in term {term}"
                 ));
             }
         }
@@ -61,7 +57,7 @@ impl Cluster {
         if let Some((server, term)) = self.leaders().next() {
             self.fail(failure!(
                 LeaderWithoutMajority,
-                "expected no leader without a majority, but {server} leads in term {term}"
+                "{server} leads in term {term}, although no majority is connected"
             ));
         }
         step!(CheckHeld, "no leader");

@@ -250,8 +250,8 @@ fn leader_stays(cluster: Cluster) -> Figures {
     cluster.ensure(candidacies < MANY_CANDIDACIES, || {
         failure!(
             LeaderStays,
-            "in {} s, a leader did so {candidacies} times, although no server was in a later \
-             term (figure 4)",
+            "in {} s, a leader stood for election {candidacies} times, although no server was in \
+             a later term (figure 4)",
             QUIET.as_secs()
         )
     });

@@ -16,7 +16,7 @@ fn a_check_that_fails_is_told() {
     });
     for (failure, _) in failures {
         assert_eq!(failure.kind, FailureKind::Violation);
-        assert!(failure.message.starts_with("expected one leader"), "{failure}");
+        assert!(failure.message.starts_with("no leader among"), "{failure}");
         assert!(failure.place.is_some_and(|place| place.contains("failing.rs")));
     }
 }

@@ -19,7 +19,7 @@ fn initial_election_2a() {
         sleep(Duration::from_millis(50));
         let term = cluster.check_terms();
         cluster.ensure(term.0 >= 1, || {
-            failure!(TermZero, "expected a term of at least 1, got {term}")
+            failure!(TermZero, "the servers are in term {term} after an election")
         });
 
         sleep(2 * ELECTION_TIMEOUT);

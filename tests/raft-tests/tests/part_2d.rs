@@ -68,7 +68,7 @@ fn snapshot_all_crash_2d() {
             cluster.ensure(after.0 > before.0, || {
                 failure!(
                     IndexReused,
-                    "expected an index after {before}, before the crash, but got {after}"
+                    "a command got index {after}, but one before the crash had got {before}"
                 )
             });
         }

@@ -57,7 +57,10 @@ impl Replicas {
         if let Some(last) = answered_last {
             self.ensure(asked.first() == Some(&last), || {
                 let (last, asked) = (self.server_name(last), names(&asked));
-                failure!(AsksLastLeaderFirst, "that was {last}, but the client asked {asked}")
+                failure!(
+                    AsksLastLeaderFirst,
+                    "{last} had answered last, but the client asked {asked}"
+                )
             });
         }
         let once = asked.iter().collect::<BTreeSet<_>>().len() == asked.len();
@@ -69,7 +72,7 @@ impl Replicas {
             let found = if answer.is_some() { "an answer" } else { "none" };
             failure!(
                 AsksEachServerOnce,
-                "{} had one, but the client asked {} and got {found}",
+                "{} had an answer, but the client asked {} and got {found}",
                 names(answers.as_slice()),
                 names(&asked)
             )

@@ -80,14 +80,14 @@ fn check_same(first: &Config, now: &Config) -> Result<(), CheckFailure> {
         true => (format!("{first:?}"), format!("{now:?}")),
         false => (in_words(first), in_words(now)),
     };
-    Err(failure!(ConfigurationImmutable, "it was {first}, but is now {now}"))
+    Err(failure!(ConfigurationImmutable, "a configuration was {first}, but is now {now}"))
 }
 
 /// Checks that every shard belongs to an existing group, or to no group if there are none.
 fn check_members(config: &Config) -> Result<(), CheckFailure> {
     if config.number == 0 && (config.shards != [Gid(0); SHARDS] || !config.groups.is_empty()) {
         let config = in_words(config);
-        return Err(failure!(ConfigurationZeroEmpty, "it is {config}"));
+        return Err(failure!(ConfigurationZeroEmpty, "configuration 0 is {config}"));
     }
     for (shard, gid) in config.shards.iter().enumerate() {
         let Config { number, groups, .. } = config;
@@ -123,10 +123,10 @@ fn check_change(before: &Config, after: &Config) -> Result<(), CheckFailure> {
         return Ok(());
     }
     let (id, found) = match (the_groups_stay, is_even) {
-        (true, _) => (CauseId::MoveChangesOneShard, format!("{moved} moved")),
-        (false, false) => (CauseId::ShardsBalanced, format!("{moved} moved")),
+        (true, _) => (CauseId::MoveChangesOneShard, format!("{moved} shards moved")),
+        (false, false) => (CauseId::ShardsBalanced, format!("{moved} shards moved")),
         (false, true) => {
-            let found = format!("{moved} moved, but {fewest} would be enough");
+            let found = format!("{moved} shards moved, but {fewest} would be enough");
             (CauseId::FewestMoves, found)
         }
     };

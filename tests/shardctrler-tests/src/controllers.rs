@@ -240,7 +240,7 @@ impl Client {
             let (expected, found) = (list(&expected), list(&shards));
             self.fail(failure!(
                 ShardsStayPut,
-                "in configuration {number}, expected [{expected}], got [{found}]"
+                "configuration {number} has the owners [{found}], instead of [{expected}]"
             ));
         }
     }
@@ -257,7 +257,7 @@ impl Client {
             };
             self.fail(failure!(
                 QuerySeesChanges,
-                "in configuration {number}, expected the groups [{expected}], got [{found}]"
+                "configuration {number} has the groups [{found}], instead of [{expected}]"
             ));
         }
     }
@@ -279,7 +279,8 @@ impl Client {
             let (client, answer) = (self.number, config.number);
             self.fail(failure!(
                 ConfigurationsKept,
-                "there are later ones, but client {client} asked for {number} and got {answer}"
+                "client {client} asked for configuration {number} and got {answer}, although \
+                 later ones exist"
             ));
         }
         config

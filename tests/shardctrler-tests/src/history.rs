@@ -55,7 +55,7 @@ pub(crate) fn check_history(
     }
     let checked = check(&ConfigModel::new(configs), &operations, &CHECK_LIMITS);
     check_verdict(&checked, all, &events, |_| {
-        format!("these {all} and the {made} configurations that they made")
+        format!("these {all} operations and the {made} configurations that they made")
     })
 }
 

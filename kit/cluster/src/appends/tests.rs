@@ -23,11 +23,8 @@ fn each_disorder_has_its_name() {
     for (elements, report) in [
         (&SOUND[..], None),
         (&[(7, 0), (7, 1), (0, 0), (0, 1), (0, 2)], None),
-        (
-            &SOUND[..4],
-            Some("the append of \"x 7 1 y\" is missing: it was lost, or the read is stale"),
-        ),
-        (&SOUND[1..], Some("the append of \"x 0 0 y\" is lost")),
+        (&SOUND[..4], Some("the append of \"x 7 1 y\" is missing")),
+        (&SOUND[1..], Some("the append of \"x 0 0 y\" is missing")),
         (
             &[(0, 0), (0, 0)],
             Some("the append of \"x 0 0 y\" was applied twice, the second time at byte 7"),
@@ -102,11 +99,7 @@ fn what_clients_append_in_turns_is_sound_until_it_is_changed() {
 
         let mut one_less = sound.clone();
         let (client, number) = one_less.remove(rng.random_range(0..sound.len()));
-        let lost = match number + 1 < appended[client].1 {
-            true => "is lost",
-            false => "is missing: it was lost, or the read is stale",
-        };
-        let lost = format!("the append of {:?} {lost}", element(client, number));
+        let lost = format!("the append of {:?} is missing", element(client, number));
         assert_eq!(judge(&one_less), lost, "seed {seed}");
 
         let mut one_again = sound.clone();
@@ -129,27 +122,26 @@ fn what_clients_append_in_turns_is_sound_until_it_is_changed() {
 #[test]
 fn a_difference_is_shown_where_it_begins() {
     // Short values are shown whole.
-    assert_eq!(describe_difference("14", "13"), "expected \"14\", got \"13\"");
-    assert_eq!(describe_difference("14", ""), "expected \"14\", got \"\"");
+    assert_eq!(describe_difference("14", "13"), "got \"13\", expected \"14\"");
+    assert_eq!(describe_difference("14", ""), "got \"\", expected \"14\"");
 
     let (one, other) = ("a".repeat(100), "a".repeat(50) + &"b".repeat(50));
     let (same, lacks, has) = ("a".repeat(12), "a".repeat(20), "b".repeat(20));
     let long = format!(
-        "expected 100 bytes, got 100; they differ from byte 50 on: expected \
-         \"...{same}{lacks}...\", got \"...{same}{has}...\""
+        "got 100 bytes, expected 100; they differ from byte 50 on: got \
+         \"...{same}{has}...\", expected \"...{same}{lacks}...\""
     );
     assert_eq!(describe_difference(&one, &other), long);
 
     let text = "x 1 0 yx 1 1 yx 1 2 yx 1 3 yx 1 4 yx 1 5 y";
     let early = describe_difference(text, &text[..35]);
-    assert!(early.starts_with("expected 42 bytes, got 35; they differ from byte 35 on"), "{early}");
-    assert!(early.ends_with("got \"...1 3 yx 1 4 y\""), "{early}");
+    assert!(early.starts_with("got 35 bytes, expected 42; they differ from byte 35 on"), "{early}");
+    assert!(early.contains("got \"...1 3 yx 1 4 y\", "), "{early}");
 
     // An excerpt may begin or end inside a character.
     let text = "ä".repeat(100);
-    assert!(
-        describe_difference(&text, &text[..100]).contains("got 100; they differ from byte 100 on")
-    );
+    let cut = describe_difference(&text, &text[..100]);
+    assert!(cut.starts_with("got 100 bytes, expected 200; they differ from byte 100 on"), "{cut}");
     assert_eq!(excerpt(&text, 51).matches('ä').count(), 15);
     assert_eq!(excerpt("", 0), "\"\"");
 }

@@ -54,7 +54,7 @@ fn mem_put_many_clients_reliable_2a() {
         server.ensure(many <= few + BYTES_PER_CLIENT * MANY, || {
             failure!(
                 ServerForgetsClients,
-                "it holds {few} bytes after {FEW} clients, but {many} after {MANY}"
+                "the server holds {few} bytes after {FEW} clients, but {many} after {MANY}"
             )
         });
         server.history.finish()

@@ -108,8 +108,6 @@ pub fn remove_apart(
         }
         cluster.fix_links();
     }
-    cluster.fail(failure!(
-        MembersNotChanged,
-        "expected a leader to change the members, but none did in {TRIES} tries"
-    ))
+    cluster
+        .fail(failure!(MembersNotChanged, "no leader began to change the members in {TRIES} tries"))
 }

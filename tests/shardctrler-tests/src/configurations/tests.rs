@@ -52,8 +52,8 @@ fn whoever_moves_more_is_told_how_much() {
     let wrong = after_two_joins(dealt).unwrap();
     assert_eq!(
         wrong,
-        "as few shards as possible move: 7 moved, but 3 would be enough, from 2 (shards 1 1 1 1 1 \
-         2 2 2 2 2, groups 1 2) to 3 (shards 1 2 3 1 2 3 1 2 3 1, groups 1 2 3)"
+        "as few shards as possible move: 7 shards moved, but 3 would be enough, from 2 (shards \
+         1 1 1 1 1 2 2 2 2 2, groups 1 2) to 3 (shards 1 2 3 1 2 3 1 2 3 1, groups 1 2 3)"
     );
 }
 

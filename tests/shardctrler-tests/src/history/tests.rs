@@ -53,8 +53,8 @@ fn a_query_sees_what_was_done_before_it() {
     let stale = Operation::Query(None, 1);
     let operations = [(0, 1, join(1)), (2, 3, join(2)), (4, 5, stale)];
     let wrong = wrong(&configs, &operations).unwrap();
-    let first = "operations are linearizable: no order explains these 3 and the 2 configurations \
-                 that they made\n";
+    let first = "operations are linearizable: no order explains these 3 operations and the 2 \
+                 configurations that they made\n";
     assert!(wrong.starts_with(first), "{wrong}");
     assert!(wrong.contains("query the newest: 1, where the state could only be 2 "), "{wrong}");
 }
