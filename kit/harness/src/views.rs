@@ -17,7 +17,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use trace::file::{Extras, Header};
 use trace::states::{State, StateLog, file};
-use trace::{Event, Reaction, Stream, Watcher};
+use trace::{About, Event, Reaction, Stream, Watcher};
 
 mod output;
 mod pieces;
@@ -25,6 +25,7 @@ mod recorder;
 mod senders;
 mod server;
 mod threads;
+mod waits;
 
 type Site = &'static Location<'static>;
 
@@ -64,6 +65,11 @@ impl ViewRecording {
         if let Some(mut recorder) = self.0.try_lock() {
             recorder.end();
         }
+    }
+
+    /// Returns where the last operations of clients have waited longest.
+    pub(crate) fn longest_waits(&self) -> Option<About> {
+        Some(About::LongestWaits(self.0.try_lock()?.waits.of_last_operations()))
     }
 
     /// With `LAB_VIEWS=required` or `safe`: returns an error unless the views show a correct Raft.

@@ -2,6 +2,7 @@
 
 use crate::Incarnation;
 use serde::{Deserialize, Serialize};
+use std::time::Duration;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -55,6 +56,21 @@ pub enum About {
         server: Incarnation,
         step: JournalStep,
     },
+    /// A test has run out of time, and its last operations had these waits.
+    LongestWaits(Vec<LongestWait>),
+}
+
+/// The line of the solution at which an operation has spent the most time.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LongestWait {
+    /// The event in which the operation has returned.
+    pub returned: u64,
+    pub place: String,
+    /// If not, the client's own thread has waited.
+    pub is_in_handler: bool,
+    /// The total of `count` waits at this line, one after another.
+    pub time: Duration,
+    pub count: usize,
 }
 
 /// What happens in the tests of the replicated state machine, whose state is the list of the

@@ -71,7 +71,7 @@ impl AnnotatedTrace {
                 self.step_labels.extend(label.map(|label| (event.number, label)));
                 self.about.extend(read_about(line).map(|about| (event.number, about)));
             }
-            EventKind::Called { .. } | EventKind::Returned { .. } => {
+            EventKind::Called { .. } | EventKind::Returned { .. } | EventKind::Violated { .. } => {
                 self.about.extend(read_about(line).map(|about| (event.number, about)));
             }
             EventKind::Logged { topic, .. } if topic == JournalStep::TOPIC => {
