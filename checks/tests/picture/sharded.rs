@@ -86,7 +86,7 @@ fn a_shard_that_nobody_serves_is_seen_at_once() {
     let missing = "[...document.querySelectorAll('.missing')].map((it) => it.textContent).join()";
     assert_eq!(
         browser.text(missing),
-        "no group serves shard 9: it has been on the way from 101 to 102 since 0.238 s"
+        "configuration 3 moves shard 9 from 101 to 102: on the way since 0.238 s"
     );
     let is_in_view = "(() => { const { chart, subject } = page.view;
         const rows = [...chart.past.keys()];

@@ -7,6 +7,7 @@
 use crate::{Evidence, Finding, Kind, Sentence, sentence};
 use course::{Cause, CauseId, ClueId};
 use history::History;
+use std::path::Path;
 use std::time::Duration;
 use trace::Event;
 use trace::file::AnnotatedTrace;
@@ -20,6 +21,7 @@ mod replication;
 mod slow;
 #[cfg(test)]
 mod tests;
+mod timers;
 mod waits;
 
 /// A group is still making progress if it has made some this recently.
@@ -33,10 +35,10 @@ const LONG_UNDER_SERVICE: Duration = Duration::from_secs(3);
 
 pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
     let cause = evidence.run.failure_cause();
-    Vec::from_iter(evidence.trace.and_then(|trace| progress(trace, &cause)))
+    Vec::from_iter(evidence.trace.and_then(|trace| progress(trace, &cause, evidence.sources)))
 }
 
-fn progress(trace: &AnnotatedTrace, cause: &Cause) -> Option<Finding> {
+fn progress(trace: &AnnotatedTrace, cause: &Cause, sources: &Path) -> Option<Finding> {
     let id = CauseId::from_id(&cause.id).filter(|id| is_lack_of_progress(*id))?;
     let events = crate::until_failure(&trace.events)?;
     let groups = trace.header.all_groups().into_iter();
@@ -44,10 +46,17 @@ fn progress(trace: &AnnotatedTrace, cause: &Cause) -> Option<Finding> {
     if matches!(id, CauseId::MessageStorm | CauseId::Livelock) {
         return histories.find_map(|history| replication::storm(&history));
     }
+    let with_timers = |history: &History<'_>, mut finding: Finding| {
+        if finding.id == "nobody-leads" {
+            timers::add(&mut finding, history, trace, sources);
+        }
+        finding
+    };
     if crate::is_of_service(cause, events) {
-        return histories.find_map(|history| under_service(&history));
+        return histories.find_map(|history| Some(with_timers(&history, under_service(&history)?)));
     }
-    let mut finding = of_raft(&histories.next()?, id)?;
+    let history = histories.next()?;
+    let mut finding = with_timers(&history, of_raft(&history, id)?);
     // The table of threads explains these failures, and needs the room.
     let blocking = [CauseId::Deadlock.as_str(), ClueId::LockHeldInCall.as_str()];
     if cause.suspects.iter().any(|suspect| blocking.contains(&suspect.as_str())) {

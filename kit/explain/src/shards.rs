@@ -2,145 +2,169 @@
 //! however correct it is.
 
 use crate::{Evidence, Finding, Kind, Sentence, sentence};
-use course::{CauseKind, sorted};
+use course::CauseKind;
 use groups::{Groups, LONG_WAIT};
 use std::time::Duration;
 use viewer::words::shard_list;
-use viewer::{Absence, MissingShards};
+use viewer::{Move, Stage};
 
+mod chain;
 mod groups;
 #[cfg(test)]
 mod tests;
 
-pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
-    stuck_shards(evidence).into_iter().collect()
+pub(crate) use chain::Chain;
+
+/// The shard that a client waits for, and its owner in the latest configuration.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Wanted {
+    pub shard: usize,
+    pub owner: u64,
+    pub configuration: u64,
 }
 
-fn stuck_shards(evidence: &Evidence<'_>) -> Option<Finding> {
+/// Returns the chain that holds up a client's shard, or else that of the first stuck move. Its
+/// finding is a clue only if correct groups would have gone on.
+pub(crate) fn find(evidence: &Evidence<'_>, wanted: Option<Wanted>) -> Option<(Chain, Finding)> {
     let failed_at = evidence.run.failed_at.as_ref()?;
     let trace = evidence.trace.filter(|trace| !trace.header.groups.is_empty())?;
     // Other failures say themselves what is wrong.
     if !matches!(evidence.run.failure_cause().kind, CauseKind::Check | CauseKind::Aborted) {
         return None;
     }
-    let mut groups = Groups::at(trace, Duration::try_from_secs_f64(failed_at.seconds).ok()?);
-    if !groups.reports_arrivals() || !groups.leaders_report() {
+    let end = Duration::try_from_secs_f64(failed_at.seconds).ok()?;
+    let mut groups = Groups::at(trace, end);
+    if !groups.shards().has_reports() || !groups.reports_arrivals() || !groups.leaders_report() {
         return None;
     }
-    let mut missing = groups.shards().missing_shards();
-    // Later moves usually wait for the first one.
-    sorted::sort_by_key(&mut missing, |missing| (missing.moved_in, missing.since));
-    let first = groups.ends_of_periods().into_iter().find_map(|end| {
+    let own = wanted.and_then(|wanted| chain_of(wanted, &groups));
+    let all = groups.moves().iter().filter_map(|first| Chain::from_move(first.clone(), &groups));
+    let candidates: Vec<Chain> = own.clone().map_or_else(|| all.collect(), |own| vec![own]);
+    let stuck = groups.ends_of_periods().into_iter().find_map(|end| {
         groups.judge_period(end);
-        missing.iter().find(|missing| is_stuck(missing, &groups))
-    })?;
-    let mut finding = Finding::new(Kind::Clue, "shard-stuck", seen(first));
-    let mistakes = add_reason(&mut finding, first, &groups);
-    for status in &failed_at.leader_statuses {
-        finding.add_detail(
-            sentence!("label-status"),
-            sentence!("verbatim", text = shortened(status)),
-            None,
-        );
-    }
-    Some(finding.with_mistakes(mistakes))
-}
-
-/// Returns the groups that have to act before the shards can arrive.
-fn awaited(absence: Absence) -> Vec<u64> {
-    match absence {
-        Absence::OldOwnerBehind { from, .. } | Absence::NotGivenUp { from, .. } => vec![from],
-        Absence::NewOwnerBehind { to, .. } | Absence::NoContents { to } => vec![to],
-        Absence::OnTheWay { from, to } => vec![from, to],
-    }
-}
-
-fn is_stuck(missing: &MissingShards, groups: &Groups<'_>) -> bool {
-    let is_moving = matches!(missing.absence, Absence::OnTheWay { .. });
-    // A group that is behind may be catching up.
-    let stands_still = |group: &u64| {
-        is_moving || groups.stands_still(*group) || !groups.lost_partners(*group).is_empty()
+        candidates.iter().find(|chain| is_stuck(chain, &groups))
+    });
+    let mut finding = match stuck {
+        Some(chain) => describe(chain, Kind::Clue, &groups),
+        None => {
+            groups.judge_period(end);
+            describe(own.as_ref().filter(|chain| is_old(chain, &groups))?, Kind::Hunch, &groups)
+        }
     };
-    groups.now.saturating_sub(missing.since) >= LONG_WAIT
-        && awaited(missing.absence)
-            .iter()
-            .all(|group| groups.can_work(*group) && stands_still(group))
+    let chain = stuck.cloned().or(own)?;
+    if stuck.is_some() {
+        add_mistakes(&mut finding, &chain, &groups);
+    }
+    finding.servers = chain.last_groups().iter().flat_map(|it| groups.names(*it)).collect();
+    let servers = finding.servers.clone();
+    let is_last = |status: &&String| servers.iter().any(|it| status.split(' ').next() == Some(it));
+    for status in failed_at.leader_statuses.iter().filter(is_last) {
+        let text = sentence!("verbatim", text = shortened(status));
+        finding.add_detail(sentence!("label-status"), text, None);
+    }
+    Some((chain, finding))
 }
 
-fn seen(missing: &MissingShards) -> Sentence {
-    let shards = match missing.shards[..] {
+fn chain_of(wanted: Wanted, groups: &Groups<'_>) -> Option<Chain> {
+    let open = groups.moves().iter().find(|open| open.shards.contains(&wanted.shard));
+    let is_behind = groups.shards().adopted(wanted.owner) < wanted.configuration;
+    match open {
+        Some(open) => Chain::from_move(open.clone(), groups),
+        None => Chain::from_group(wanted.owner, groups).filter(|_| is_behind),
+    }
+}
+
+/// Whether nothing at the end of the chain has changed for a long time. A group that is behind may
+/// be catching up.
+fn is_old(chain: &Chain, groups: &Groups<'_>) -> bool {
+    let has_rested = |open: &Move| groups.now.saturating_sub(open.since) >= LONG_WAIT;
+    chain.moves.last().is_none_or(has_rested)
+        && chain.idle_group.is_none_or(|group| groups.stands_still(group))
+}
+
+fn is_stuck(chain: &Chain, groups: &Groups<'_>) -> bool {
+    let can_work = chain.last_groups().iter().all(|group| groups.can_work(*group));
+    is_old(chain, groups) && can_work || groups.has_lost_its_partner(chain)
+}
+
+fn describe(chain: &Chain, kind: Kind, groups: &Groups<'_>) -> Finding {
+    let mut rows: Vec<Sentence> = chain.moves.iter().map(|it| link(it, groups)).collect();
+    if let Some(group) = chain.idle_group {
+        let configuration = groups.shards().adopted(group);
+        rows.push(sentence!("group-idle", group, configuration));
+    } else if let Some(last) = chain.moves.last().filter(|last| !groups.has_exchange(last)) {
+        let since = groups.silent_since(last);
+        rows.push(sentence!("no-transfer", one = last.from, other = last.to, since));
+    }
+    let absent = chain.last_groups().into_iter().filter(|group| !groups.is_present(*group));
+    rows.extend(absent.map(|group| sentence!("group-away", group)));
+    let mut finding = Finding::new(kind, "shard-stuck", rows.remove(0));
+    for row in rows {
+        finding.add_detail(sentence!("label-and"), row, None);
+    }
+    finding
+}
+
+fn link(open: &Move, groups: &Groups<'_>) -> Sentence {
+    let Move { configuration, from, to, since, .. } = *open;
+    let behind =
+        |group| sentence!("group-behind", group, configuration = groups.shards().adopted(group));
+    let stage = match open.stage {
+        Stage::SenderBehind => behind(from),
+        Stage::ReceiverBehind => behind(to),
+        Stage::NotGivenUp => sentence!("shard-not-given-up", from),
+        Stage::OnTheWay => sentence!("shard-on-the-way", from, to),
+        Stage::Lost => sentence!("shard-without-contents", from, to),
+        Stage::NotDeleted => sentence!("shard-kept", from, to),
+    };
+    let shards = match open.shards[..] {
         [shard] => sentence!("one-shard", shard),
-        _ => sentence!("several-shards", shards = shard_list(&missing.shards)),
+        _ => sentence!("several-shards", shards = shard_list(&open.shards)),
     };
-    let since = missing.since;
-    match missing.absence {
-        Absence::OldOwnerBehind { from, to, configuration } => {
-            sentence!("old-owner-behind", shards, since, from, to, configuration)
+    sentence!("shard-move", shards, configuration, from, to, since, stage)
+}
+
+/// Adds the mistakes that fit the end of the chain.
+fn add_mistakes(finding: &mut Finding, chain: &Chain, groups: &Groups<'_>) {
+    let last_groups = chain.last_groups();
+    if let Some((leader, term)) = last_groups.iter().find_map(|it| groups.idle_leader(*it)) {
+        let reason = sentence!("leader-commits-nothing", leader, term);
+        finding.add_detail(sentence!("label-and"), reason, None);
+        finding.mistakes.push("no-entry-of-own-term");
+        // The thread that would submit that entry may also be the one that asks the controllers.
+        return finding.mistakes.extend(chain.idle_group.map(|_| "controllers-not-asked"));
+    }
+    let is_resting = |group: &u64| groups.has_left(*group) && groups.is_silent(*group);
+    if last_groups.first().is_some_and(is_resting) {
+        finding.mistakes.push("left-group-rests");
+    }
+    let last = chain.moves.last().filter(|_| chain.idle_group.is_none());
+    finding.mistakes.extend(match last {
+        Some(last) => mistakes(last, groups),
+        None => &["ownerless-shard-wrong", "controllers-not-asked"],
+    });
+    finding.mistakes.push("shard-state-not-in-snapshot");
+}
+
+fn mistakes(last: &Move, groups: &Groups<'_>) -> &'static [&'static str] {
+    let is_ahead = |group| groups.shards().adopted(group) > last.configuration;
+    match last.stage {
+        Stage::Lost => {
+            &["shard-deleted-early", "configuration-taken-early", "ownerless-shard-wrong"]
         }
-        Absence::NotGivenUp { from, to, configuration } => {
-            sentence!("shard-not-given-up", shards, since, from, to, configuration)
+        Stage::NotGivenUp => &["configuration-taken-early", "configuration-skipped"],
+        Stage::NotDeleted if groups.has_exchange(last) => {
+            &["old-transfer-refused", "shard-not-deleted"]
         }
-        Absence::OnTheWay { from, to } => {
-            sentence!("shard-on-the-way", shards, since, from, to, configuration = missing.moved_in)
+        Stage::OnTheWay if is_ahead(last.from) || is_ahead(last.to) => {
+            &["configuration-taken-early", "transfer-not-resumed"]
         }
-        Absence::NewOwnerBehind { from, to, configuration } => {
-            sentence!("new-owner-behind", shards, since, from, to, configuration)
-        }
-        Absence::NoContents { to } => sentence!("shard-without-contents", shards, since, to),
+        _ if groups.has_exchange(last) => &["groups-wait-for-each-other"],
+        _ => &["transfer-not-resumed", "groups-wait-for-each-other"],
     }
 }
 
-/// Adds what holds the awaited groups up, as far as the events show it. Returns the mistakes that
-/// fit.
-fn add_reason(
-    finding: &mut Finding,
-    missing: &MissingShards,
-    groups: &Groups<'_>,
-) -> Vec<&'static str> {
-    let awaited = awaited(missing.absence);
-    let mut add = |label, text| finding.add_detail(label, text, None);
-    let lost = awaited.iter().flat_map(|group| groups.lost_partners(*group));
-    if let Some((leader, term)) =
-        lost.chain(awaited.clone()).find_map(|group| groups.idle_leader(group))
-    {
-        add(sentence!("label-because"), sentence!("leader-commits-nothing", leader, term));
-        return vec!["no-entry-of-own-term"];
-    }
-    let (group, others) = match missing.absence {
-        Absence::OnTheWay { from, to } => (from, vec![to]),
-        _ => (awaited[0], groups.partners(awaited[0])),
-    };
-    let repeated =
-        others.iter().find_map(|other| Some((*other, groups.last_exchange(group, *other)?)));
-    if let Some((_, exchange)) = &repeated {
-        add(sentence!("label-last"), sentence!("verbatim", text = exchange.clone()));
-    }
-    let is_ahead = |group| groups.configuration(group) > missing.moved_in;
-    let mut mistakes = match (missing.absence, repeated) {
-        (Absence::NoContents { .. }, _) => {
-            vec!["shard-deleted-early", "configuration-taken-early", "ownerless-shard-wrong"]
-        }
-        (Absence::OnTheWay { from, to }, _) if is_ahead(from) || is_ahead(to) => {
-            vec!["configuration-taken-early", "transfer-not-resumed"]
-        }
-        (Absence::NotGivenUp { .. }, _) => {
-            vec!["configuration-taken-early", "configuration-skipped"]
-        }
-        (_, Some((other, _))) if groups.configuration(other) > groups.configuration(group) => {
-            vec!["old-transfer-refused", "shard-not-deleted"]
-        }
-        (_, Some(_)) => vec!["groups-wait-for-each-other"],
-        (_, None) if others.is_empty() => vec!["ownerless-shard-wrong"],
-        (_, None) => vec!["transfer-not-resumed", "groups-wait-for-each-other"],
-    };
-    if groups.has_left(group) && groups.is_silent(group) {
-        mistakes.insert(0, "left-group-rests");
-    }
-    mistakes.push("shard-state-not-in-snapshot");
-    mistakes
-}
-
-/// Cuts a status, because the statuses of all leaders must fit on the screen.
+/// Cuts a status, which may be any text of the solution.
 fn shortened(status: &str) -> String {
     const CHARACTERS: usize = 130;
     let line = status.lines().next().unwrap_or_default();

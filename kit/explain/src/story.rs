@@ -4,7 +4,8 @@
 //! A story is a fixed list of rules, each of which gives a few rows. A small screen loses the rows
 //! of the last rules first.
 
-use crate::{Detail, Evidence, Finding, Kind, Sentence, sentence};
+use crate::shards::{self, Chain, Wanted};
+use crate::{Detail, Evidence, Finding, Kind, Sentence, Value, sentence};
 use course::{Cause, CauseId, CauseKind, ThreadRow, ToldStory, sorted};
 use std::collections::BTreeMap;
 use subject::Subject;
@@ -12,6 +13,7 @@ use timeline::Timeline;
 use trace::Event;
 
 mod attempts;
+mod chain;
 mod contents;
 mod disks;
 mod exchange;
@@ -65,10 +67,19 @@ struct Row<'t> {
     text: Sentence,
 }
 
+/// Returns the story. If a move of shards stands still, its clue comes first.
 pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
     let told = evidence.run.failed_at.as_ref().and_then(|failed| failed.story.as_ref());
-    let told = told.filter(|told| !told.rows.is_empty()).map(told_by_test);
-    Vec::from_iter(told.or_else(|| story(evidence).map(Story::into_finding)))
+    if let Some(told) = told.filter(|told| !told.rows.is_empty()) {
+        return vec![told_by_test(told)];
+    }
+    let cause = evidence.run.failure_cause();
+    let timeline = timeline(evidence, &cause);
+    let subject = timeline.as_ref().and_then(|timeline| Subject::of(timeline, &cause));
+    let wanted = timeline.as_ref().zip(subject.as_ref()).and_then(|(all, own)| wanted(all, own));
+    let (chain, clue) = shards::find(evidence, wanted).unzip();
+    let story = timeline.and_then(|timeline| story(evidence, timeline, subject, chain.as_ref()));
+    clue.into_iter().chain(story.map(Story::into_finding)).collect()
 }
 
 fn told_by_test(told: &ToldStory) -> Finding {
@@ -86,49 +97,75 @@ fn time_label(seconds: f64) -> Sentence {
     sentence!("verbatim", text = format!("{seconds:7.3}"))
 }
 
-fn story<'t>(evidence: &Evidence<'t>) -> Option<Story<'t>> {
+/// Returns `None` unless a check of a service has failed.
+fn timeline<'t>(evidence: &Evidence<'t>, cause: &Cause) -> Option<Timeline<'t>> {
     let trace = evidence.trace?;
-    let cause = evidence.run.failure_cause();
-    let id = CauseId::from_id(&cause.id)?;
     let is_check = matches!(cause.kind, CauseKind::Check | CauseKind::BrokenRule);
-    let has_journals = journal::is_in(trace);
-    let is_of_service = has_journals || crate::is_of_service(&cause, &trace.events);
-    if !is_of_service || !(is_check || id == CauseId::TimeLimit) {
+    let is_of_service = journal::is_in(trace) || crate::is_of_service(cause, &trace.events);
+    if !is_of_service || !(is_check || cause.is(CauseId::TimeLimit)) {
         return None;
     }
-    let timeline = Timeline::of(trace, crate::until_failure(&trace.events)?);
+    Some(Timeline::of(trace, crate::until_failure(&trace.events)?))
+}
+
+fn wanted(timeline: &Timeline<'_>, subject: &Subject<'_>) -> Option<Wanted> {
+    let shard = subject.waiting.and(subject.shard)?;
+    let (configuration, owner) = timeline.newest_owner(shard, subject.waiting)?;
+    (owner != 0).then_some(Wanted { shard, owner, configuration })
+}
+
+fn story<'t>(
+    evidence: &Evidence<'t>,
+    timeline: Timeline<'t>,
+    subject: Option<Subject<'t>>,
+    chain: Option<&Chain>,
+) -> Option<Story<'t>> {
+    let id = CauseId::from_id(&evidence.run.failure_cause().id)?;
     let threads = evidence.run.failed_at.as_ref().map_or(&[][..], |failed| &failed.waiting.rows);
     match id {
         CauseId::LogTooLong | CauseId::SnapshotSize => disks::story(&timeline, id),
-        _ if has_journals => journal::story(&timeline, id),
+        _ if journal::is_in(timeline.trace) => journal::story(&timeline, id),
         CauseId::OperationSpeed => slow::story(&timeline),
         CauseId::TimeLimit | CauseId::ClerkAnswered if slow::is_progressing(&timeline, id) => {
             slow::story(&timeline)
         }
-        _ => story_of_subject(timeline, &cause, threads),
+        _ => Some(story_of_subject(timeline, &subject?, chain, threads)),
     }
 }
 
 fn story_of_subject<'t>(
     mut timeline: Timeline<'t>,
-    cause: &Cause,
+    subject: &Subject<'t>,
+    chain: Option<&Chain>,
     threads: &[ThreadRow],
-) -> Option<Story<'t>> {
-    let subject = Subject::of(&timeline, cause)?;
+) -> Story<'t> {
     // A history is checked at the end of a test, long after the operation that was wrong.
     if let Some(last) = subject.until {
         timeline = Timeline::of(timeline.trace, timeline.between(0, last));
     }
-    let heading = heading::of(&timeline, &subject);
-    let mut story = waiting::story(&timeline, &subject, &heading, threads)
+    let heading = heading::of(&timeline, subject);
+    let mut story = waiting::story(&timeline, subject, &heading, threads)
         .unwrap_or(Story { heading, rows: Vec::new() });
-    if subject.waiting.is_some() && subject.shard.is_some() {
-        // Only the client's main request matters more than the move that it may be waiting for.
-        let second = story.rows.len().min(1);
-        story.rows.splice(second..second, moves::last_move(&timeline, &subject));
+    // Only the client's main request matters more than the move that it may be waiting for.
+    let second = story.rows.len().min(1);
+    if let Some(chain) = chain.filter(|_| subject.until.is_none()) {
+        story.rows.truncate(second);
+        story.rows.extend(chain::rows(&timeline, chain, subject.shard));
+        return story;
     }
-    story.rows.extend(RULES.iter().flat_map(|rule| rule(&timeline, &subject)));
-    Some(story)
+    if subject.waiting.is_some() && subject.shard.is_some() {
+        story.rows.splice(second..second, moves::last_move(&timeline, subject));
+    }
+    story.rows.extend(RULES.iter().flat_map(|rule| rule(&timeline, subject)));
+    story
+}
+
+impl Finding {
+    /// Whether this is the story of a client that sends its requests again and again.
+    pub fn has_busy_client(&self) -> bool {
+        let repeats = sentence!("story-repeating", client = 0_usize).id;
+        matches!(self.seen.values.get("verdict"), Some(Value::Sentence(it)) if it.id == repeats)
+    }
 }
 
 impl Story<'_> {

@@ -209,21 +209,19 @@ fn wrong_step(departure: &Departure, trace: &AnnotatedTrace, solution: &Solution
         for variable in changes.into_iter().take(ROWS) {
             let change = words.change(variable, observed.before, observed.after);
             let line = solution.line_of(observed, variable);
-            let text = if line.is_some() { sentence!("change-guessed", change) } else { change };
-            finding.add_detail(sentence!("label-changed"), text, line.map(|line| line.place));
+            finding.add_detail(sentence!("label-changed"), change, line.map(|line| line.place));
         }
     }
-    for line in solution.suspects(departure.fault.blame, observed, message, ROWS) {
-        let text = sentence!("look-at", function = line.function, code = shortened(&line.text));
+    let suspects = solution.suspects(departure.fault.blame, observed, message, ROWS);
+    let has_guessed_change = finding.details.iter().skip(1).any(|it| it.place.is_some());
+    if !suspects.is_empty() {
+        finding.add_detail(sentence!("label-look-at"), sentence!("lines-guessed"), None);
+    } else if has_guessed_change {
+        finding.add_detail(sentence!("label-changed"), sentence!("lines-guessed"), None);
+    }
+    for line in suspects {
+        let text = sentence!("look-at", function = line.function, code = line.text);
         finding.add_detail(sentence!("label-look-at"), text, Some(line.place));
     }
     finding
-}
-
-fn shortened(code: &str) -> String {
-    const MAX_CHARS: usize = 64;
-    match code.char_indices().nth(MAX_CHARS) {
-        Some((end, _)) => format!("{} ...", code[..end].trim_end()),
-        None => code.to_owned(),
-    }
 }

@@ -11,9 +11,9 @@ use std::time::Duration;
 use trace::file::Header;
 use trace::{Event, EventKind, ShardFact};
 
-mod missing;
+mod moves;
 
-pub use missing::{Absence, MissingShards};
+pub use moves::{Move, Stage};
 
 /// All groups that have shards, and all shards.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -23,6 +23,10 @@ pub struct Shards {
     groups: BTreeMap<u64, Holdings>,
     /// The owner of each shard, by the number of the configuration.
     owners: BTreeMap<u64, Vec<u64>>,
+    /// When a group first reported each configuration.
+    first_adopted: BTreeMap<u64, Duration>,
+    /// When a group first reported each state of a shard in a configuration, in this order.
+    first_reported: BTreeMap<(u64, ShardState, usize, u64), Duration>,
 }
 
 /// The state of one group.
@@ -69,7 +73,7 @@ impl Shards {
         let group_of: Vec<Option<u64>> =
             groups.flat_map(|(number, servers)| vec![number; servers]).collect();
         let known = group_of.iter().flatten().map(|group| (*group, Holdings::default()));
-        Shards { groups: known.collect(), group_of, owners: BTreeMap::new() }
+        Shards { groups: known.collect(), group_of, ..Shards::default() }
     }
 
     /// Handles the next event. Returns whether a group has done something that no other server of
@@ -92,11 +96,13 @@ impl Shards {
                 (shard, configuration, ShardState::Deleted)
             }
         };
+        self.first_reported.entry((group, hold, shard, configuration)).or_insert(event.at);
         self.groups.entry(group).or_default().record_state(shard, configuration, hold, event)
     }
 
     fn on_configured(&mut self, group: u64, number: u64, owners: &[u64], event: &Event) -> bool {
         self.owners.entry(number).or_insert_with(|| owners.to_vec());
+        self.first_adopted.entry(number).or_insert(event.at);
         if self.groups.get(&group).is_some_and(|known| known.configuration >= number) {
             return false;
         }
@@ -107,8 +113,8 @@ impl Shards {
             // A shard without an owner is empty, unless a group has kept its contents.
             let has_it = match (before, self.group_with_state(shard, ShardState::Keeps)) {
                 (Some(before), _) if before == *owner => continue,
-                (_, Some((keeper, _))) => keeper == group,
-                (before, None) => before.unwrap_or(0) == 0,
+                (Some(1..), _) => false,
+                (_, keeper) => keeper.is_none_or(|(keeper, _)| keeper == group),
             };
             gained.push((shard, if has_it { ShardState::Serves } else { ShardState::Waits }));
         }

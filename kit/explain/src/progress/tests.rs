@@ -10,7 +10,8 @@ fn described(trace: &Trace, id: CauseId) -> String {
     let last = trace.events.last().expect("an event").clone();
     let what = EventKind::Violated { text: String::new(), evidence: Vec::new(), index: None };
     trace.events.push(Event { number: last.number + 1, what, ..last });
-    let Some(finding) = progress(&trace.into(), &Cause::new(CauseKind::Check, id, "")) else {
+    let cause = Cause::new(CauseKind::Check, id, "");
+    let Some(finding) = progress(&trace.into(), &cause, Path::new("")) else {
         return String::from("nothing");
     };
     let rows = finding.details.iter().map(|row| format!(" | {}", row.text.text(Language::English)));

@@ -1,11 +1,12 @@
 //! What the groups of a sharded service could do when a run failed, and what they did last.
 
-use course::SortedSet;
+use super::Chain;
+use course::{SortedSet, sorted};
 use std::ops::Range;
 use std::time::Duration;
 use trace::file::AnnotatedTrace;
 use trace::{Event, EventKind, Role, ShardFact};
-use viewer::{RunEnding, Shards, words};
+use viewer::{Move, RunEnding, Shards};
 
 /// Correct groups move a shard in far less time, even if they have to elect leaders first.
 pub(super) const LONG_WAIT: Duration = Duration::from_secs(5);
@@ -16,6 +17,8 @@ pub(super) struct Groups<'t> {
     trace: &'t AnnotatedTrace,
     /// The servers and the shards at the failure.
     ending: RunEnding,
+    /// The open moves at the failure, the oldest first.
+    moves: Vec<Move>,
     /// The events of the period.
     recent: &'t [Event],
     /// The events before the failure in which a server comes or goes.
@@ -34,7 +37,12 @@ impl<'t> Groups<'t> {
                 || matches!(event.what, EventKind::Started { .. } | EventKind::Connected { .. })
         };
         let faults = trace.events.iter().take_while(|event| event.at < now).filter(is_fault);
-        Groups { now, trace, ending, recent: &[], faults: faults.collect() }
+        let mut moves = ending.shards.open_moves();
+        sorted::sort_by_key(&mut moves, |open| (open.configuration, open.since));
+        let faults = faults.collect();
+        let mut groups = Groups { now, trace, ending, moves, recent: &[], faults };
+        groups.judge_period(now);
+        groups
     }
 
     /// Returns the times until which the groups may have been able to work, the latest first. Some
@@ -59,8 +67,33 @@ impl<'t> Groups<'t> {
         &self.ending.shards
     }
 
-    pub(super) fn configuration(&self, group: u64) -> u64 {
-        self.shards().groups().get(&group).map_or(0, |known| known.configuration)
+    pub(super) fn moves(&self) -> &[Move] {
+        &self.moves
+    }
+
+    /// Returns the open moves of the configurations that a group has adopted, and that it is in.
+    pub(super) fn moves_of(&self, group: u64) -> Vec<Move> {
+        let own = self.moves.iter().filter(|open| [open.from, open.to].contains(&group));
+        own.filter(|open| open.configuration <= self.shards().adopted(group)).cloned().collect()
+    }
+
+    /// Returns a move whose shards a group still keeps. A solution need not delete shards, or
+    /// report that. So the move counts only if others were deleted, or if the group still calls its
+    /// receiver. The receiver's own calls may belong to a later move.
+    pub(super) fn awaited_deletion(&self, group: u64) -> Option<Move> {
+        let reports_deletions = self.trace.events.iter().any(|event| {
+            matches!(event.what, EventKind::Sharded { did: ShardFact::Deleted { .. }, .. })
+        });
+        let still_calls = |kept: &Move| {
+            let last = self.last_request(kept.from, kept.to);
+            last.is_some_and(|last| last + LONG_WAIT > self.now)
+        };
+        let mut kept = self.shards().undeleted_moves(group).into_iter();
+        kept.find(|kept| reports_deletions || still_calls(kept))
+    }
+
+    pub(super) fn names(&self, group: u64) -> Vec<String> {
+        self.servers(group).map(|server| self.trace.header.server_name(server)).collect()
     }
 
     fn servers(&self, group: u64) -> Range<usize> {
@@ -120,25 +153,30 @@ impl<'t> Groups<'t> {
     }
 
     /// Returns the groups with which a group has unfinished moves.
-    pub(super) fn partners(&self, group: u64) -> Vec<u64> {
-        let moves = self.shards().open_moves(group).into_iter();
-        moves.map(|(_, other)| other).collect::<SortedSet<u64>>().into_iter().collect()
+    fn partners(&self, group: u64) -> Vec<u64> {
+        let moves = [self.moves_of(group), self.shards().undeleted_moves(group)].concat();
+        let others = moves.iter().flat_map(|it| [it.from, it.to]).filter(|it| *it != group);
+        others.collect::<SortedSet<u64>>().into_iter().collect()
     }
 
-    /// Returns the partners of a group that did nothing in the period, and were then shut down for
-    /// good. The group may have moved on since, but it cannot finish its moves.
-    pub(super) fn lost_partners(&self, group: u64) -> Vec<u64> {
+    /// Whether the last move has a group that did nothing in the period, although it could, and was
+    /// then shut down for good. The other group may have gone on since, but the move cannot end.
+    pub(super) fn has_lost_its_partner(&self, chain: &Chain) -> bool {
         let is_gone = |server: usize| {
             let is_its = |event: &&&Event| event.what.server() == Some(server);
-            self.faults
-                .iter()
-                .rfind(is_its)
-                .is_some_and(|last| goes_away(last) && last.at >= self.now)
+            let last = self.faults.iter().rfind(is_its);
+            last.is_some_and(|last| goes_away(last) && last.at >= self.now)
         };
-        let mut partners = self.partners(group);
-        partners
-            .retain(|partner| self.stands_still(*partner) && self.servers(*partner).all(is_gone));
-        partners
+        let is_lost = |group: &u64| self.stands_still(*group) && self.servers(*group).all(is_gone);
+        let last_groups = chain.last_groups();
+        chain.moves.len() > 1
+            && last_groups.iter().any(is_lost)
+            && last_groups.iter().all(|group| self.can_work(*group))
+    }
+
+    /// Whether a majority of the group is up and connected during the whole period.
+    pub(super) fn is_present(&self, group: u64) -> bool {
+        self.has_majority(self.servers(group))
     }
 
     /// Whether the test lets a group work: a majority of it is there, and also of the controllers
@@ -208,24 +246,27 @@ impl<'t> Groups<'t> {
         })
     }
 
-    /// Describes the last answered request between two groups, if the period has one. Prefers
-    /// the answer of a leader, because the others only send the caller on.
-    pub(super) fn last_exchange(&self, one: u64, other: u64) -> Option<String> {
-        let both = [self.servers(one), self.servers(other)];
-        let side = |server: usize| both.iter().position(|servers| servers.contains(&server));
-        let leaders = both.clone().map(|servers| self.last_leader(servers));
-        let answers = self.recent.iter().filter_map(|event| match &event.what {
-            EventKind::Answered { call, by, .. }
-                if side(call.sender()?.server)? != side(by.server)? =>
-            {
-                Some((leaders.contains(&Some(by.server)), event))
-            }
-            _ => None,
-        });
-        let (_, last) = answers.max_by_key(|(is_by_leader, _)| *is_by_leader)?;
-        Some(
-            words::exchange(last, self.trace)
-                .unwrap_or_else(|| words::line(last, &self.trace.header)),
-        )
+    /// Whether one group of a move has sent a request to the other one in the period.
+    pub(super) fn has_exchange(&self, open: &Move) -> bool {
+        self.silent_since(open) + LONG_WAIT > self.now
+    }
+
+    /// Returns the time of the last request between the groups of a move, or else of its last step.
+    pub(super) fn silent_since(&self, open: &Move) -> Duration {
+        let requests =
+            [self.last_request(open.from, open.to), self.last_request(open.to, open.from)];
+        requests.into_iter().flatten().fold(open.since, Duration::max)
+    }
+
+    /// Returns when one group last sent a request to another one, before the end of the period.
+    fn last_request(&self, sender: u64, receiver: u64) -> Option<Duration> {
+        let senders = self.servers(sender);
+        let receivers = self.servers(receiver);
+        let is_request = |event: &&Event| {
+            let EventKind::Sent { call } = &event.what else { return false };
+            call.sender().is_some_and(|from| senders.contains(&from.server))
+                && call.to.is_some_and(|to| receivers.contains(&to))
+        };
+        Some(self.trace.events.iter().rfind(|it| it.at < self.now && is_request(it))?.at)
     }
 }

@@ -4,6 +4,7 @@
 use super::parse::Statement;
 use super::reach::Reach;
 use super::{At, Line, Observed, Solution};
+use course::sorted;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use step_rules::Blame;
@@ -38,7 +39,7 @@ pub(super) struct Search {
 }
 
 impl Solution {
-    /// Returns at most `count` lines: the assignment, its guard, and what they depend on. `message`
+    /// Returns at most `count` lines: an assignment, its guard, and what they depend on. `message`
     /// is the request that was handled, which matters if no step is known.
     pub fn suspects(
         &self,
@@ -58,6 +59,7 @@ impl Solution {
         let scores: Vec<(Distance, At)> = scores.collect();
         let limit = scores.iter().min().map_or(0, |(nearest, _)| nearest + MAX_LAG);
         let mut chosen = self.assignment_and_guard(blame, &search);
+        let assignment = chosen.first().copied();
         while chosen.len() < count {
             let left = scores.iter().filter_map(|(score, at)| {
                 Some((score + self.sameness(*at, &chosen)?, Reverse(*at)))
@@ -66,7 +68,26 @@ impl Solution {
             chosen.push(best.0);
         }
         chosen.dedup_by_key(|at| self.line(*at).place);
+        if let Some(assignment) = assignment {
+            sorted::sort_by_key(&mut chosen, |at| self.only_carries_out(*at, assignment, blame));
+        }
         chosen.into_iter().map(|at| self.line(at)).collect()
+    }
+
+    /// Whether a statement only does what another one has decided or computed. A wrong decision is
+    /// made in a condition, and a setter gets its wrong value from its caller.
+    fn only_carries_out(&self, at: At, assignment: At, blame: Blame) -> bool {
+        match blame {
+            Blame::Decision(_) => at == assignment,
+            _ => at.0 == assignment.0 && self.stores_argument(assignment),
+        }
+    }
+
+    fn stores_argument(&self, at: At) -> bool {
+        let statement = self.statement(at);
+        let signature = &self.functions[at.0].signature;
+        statement.before(statement.tokens.len() - 1) == "="
+            && statement.tokens.last().is_some_and(|last| signature.contains(last))
     }
 
     /// Returns how much less a statement tells beside these, or `None` if its line is among them.
@@ -179,8 +200,6 @@ impl Solution {
         let is_getter = function.signature.starts_with(&["(", "&", "self", ")"].map(String::from));
         // `if let Some(..) = ..` only unpacks a value.
         let decides = statement.has_logic() || statement.has("if") && !statement.has("let");
-        let stores_argument = statement.before(statement.tokens.len() - 1) == "="
-            && statement.tokens.last().is_some_and(|last| function.signature.contains(last));
         let is_empty = statement.tokens.len() <= 2 && !statement.has("if") && !statement.has("=");
         let is_of_view = statement.has("view")
             || [at].into_iter().chain(self.ancestors(at)).any(|at| self.statement(at).has("View"));
@@ -193,7 +212,7 @@ impl Solution {
             (true, false) => 0,
             (true, true) => 3,
             (false, true) => 22,
-            (false, false) if stores_argument || statement.has("=>") => 14,
+            (false, false) if self.stores_argument(at) || statement.has("=>") => 14,
             (false, false) if statement.token(0) == "let" => 3,
             (false, false) => 8,
         })

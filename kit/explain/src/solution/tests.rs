@@ -90,12 +90,14 @@ fn each_design_leads_to_the_lines_that_write_and_to_what_they_use() {
         }
         let blames = [
             (Blame::Value(Variable::Match(1)), ["// has", "// end"]),
-            (Blame::Decision(Variable::Commit), ["// stable", "// count"]),
+            // The assignment only carries a decision out, so it comes last.
+            (Blame::Decision(Variable::Commit), ["// count", "// stable"]),
         ];
         for (blame, marks) in blames {
             let lines = solution.suspects(blame, Some(observed), message, 3);
-            let first: Vec<u32> = lines.iter().take(2).map(|line| line.place.line).collect();
-            assert_eq!(first, marks.map(|mark| line_with(&text, mark)), "{blame:?} {design}");
+            let second = if matches!(blame, Blame::Value(_)) { 1 } else { lines.len() - 1 };
+            let shown = [0, second].map(|position| lines[position].place.line);
+            assert_eq!(shown, marks.map(|mark| line_with(&text, mark)), "{blame:?} {design}");
             assert!(lines.iter().all(|line| !["count", "view"].contains(&line.function.as_str())));
         }
         assert_eq!(solution.beginning_of(observed).is_some(), design == WITH_A_GUARD);

@@ -26,6 +26,18 @@ pub(super) fn configuration_in(message: &str) -> Option<u64> {
     message.all().into_iter().find_map(Value::configuration)
 }
 
+/// Returns the number and the owners of a controller's `Config` in a message, if it shows them all.
+pub(super) fn owners_in(message: &str) -> Option<(u64, Vec<u64>)> {
+    parse(message).all().into_iter().find_map(|value| {
+        let field = |name: &str| {
+            let mut fields = value.items().iter();
+            fields.find(|it| matches!(it.label, Some(Value::Word(own)) if own == name))
+        };
+        let owners = field("shards")?.value.items().iter().map(|owner| owner.value.number());
+        Some((field("number")?.value.number()?, owners.collect::<Option<_>>()?))
+    })
+}
+
 pub(super) fn numbers(message: &str) -> Vec<u64> {
     parse(message).all().into_iter().filter_map(Value::number).collect()
 }
@@ -116,6 +128,10 @@ fn print_items(items: &[Item<'_>], depth: usize, known: &[&str]) -> String {
             print_items(value.items(), depth, known)
         }
         [only] => only.print(depth, known),
+        // The names of fields say nothing without their contents.
+        _ if depth == 1 && items.iter().all(|it| !it.value.items().is_empty()) => {
+            String::from("..")
+        }
         _ => items.iter().map(|item| item.print(depth - 1, known)).collect::<Vec<_>>().join(", "),
     }
 }
@@ -172,4 +188,11 @@ fn a_request_loses_what_its_operation_says() {
     let request = r#"Write { id: { client: 123456789, seq: 5 }, op: Put, key: "k", value: "w" }"#;
     assert_eq!(shortened(request, &["Put", "k", "w"]), "Write{client: ..6789, seq: 5}");
     assert!(shortened(request, &["Put", "k", "v"]).ends_with(r#"value: "w"}"#));
+}
+
+#[test]
+fn a_configuration_is_read_only_if_it_shows_all_owners() {
+    let reply = |shards| format!("Done(Config({{ number: 5, shards: ({shards}), groups: {{}} }}))");
+    assert_eq!(owners_in(&reply("100, 102")), Some((5, vec![100, 102])));
+    assert_eq!(owners_in(&reply("100, .. 10 in all")), None);
 }

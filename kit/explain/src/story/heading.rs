@@ -18,12 +18,14 @@ pub(super) fn of(timeline: &Timeline<'_>, subject: &Subject<'_>) -> Sentence {
         (None, None, Some(client)) => sentence!("story-of-client", client),
         (None, None, None) => sentence!("story-of-changes"),
     };
-    let Some(latest) = timeline.configurations.last() else { return thing };
-    let number = latest.number;
-    let owner = subject.shard.and_then(|shard| timeline.group_with_id(*latest.owners.get(shard)?));
-    match owner {
-        Some(group) => sentence!("story-owner", thing, owner = &timeline.groups[group].0, number),
-        None => sentence!("story-configuration", thing, number),
+    let newest = subject.shard.and_then(|shard| timeline.newest_owner(shard, subject.waiting));
+    let owner = newest.and_then(|(number, id)| Some((number, timeline.group_with_id(id)?)));
+    match (owner, timeline.configurations.last()) {
+        (Some((number, group)), _) => {
+            sentence!("story-owner", thing, owner = &timeline.groups[group].0, number)
+        }
+        (None, Some(latest)) => sentence!("story-configuration", thing, number = latest.number),
+        (None, None) => thing,
     }
 }
 

@@ -30,7 +30,7 @@ pub(super) fn last_owner<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> 
 /// For each named operation, returns the last step of a move at the group that it asked last. For a
 /// write, also returns the next one.
 pub(super) fn around_answers<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
-    let mut steps = reports(timeline, subject);
+    let mut steps = reports(timeline, subject.shard);
     if steps.is_empty() {
         let requests = requests(timeline, subject);
         let done = requests.iter().filter(|alike| !timeline.is_from_follower(alike[0]));
@@ -58,14 +58,29 @@ pub(super) fn last_move<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> V
     let is_step =
         |alike: &&Vec<&Exchange>| subject.shard.is_none() || !timeline.is_store(alike[0].to);
     let requests = requests.iter().rev().filter(is_step).take(STEPS_OF_MOVE);
-    let reports = reports(timeline, subject).into_iter().rev().take(STEPS_OF_MOVE);
+    let reports = reports(timeline, subject.shard).into_iter().rev().take(STEPS_OF_MOVE);
     reports.chain(requests.map(|alike| exchange::row(timeline, alike))).collect()
+}
+
+/// Returns what groups have reported about the move of a shard in this configuration.
+pub(super) fn steps_in<'t>(timeline: &Timeline<'t>, shard: usize, number: u64) -> Vec<Row<'t>> {
+    let is_own = |row: &Row| match row.event.what {
+        EventKind::Sharded {
+            did:
+                ShardFact::GaveUp { configuration, .. }
+                | ShardFact::Installed { configuration, .. }
+                | ShardFact::Deleted { configuration, .. },
+            ..
+        } => configuration == number,
+        _ => false,
+    };
+    reports(timeline, Some(shard)).into_iter().filter(is_own).collect()
 }
 
 /// Returns all of the moves since the last good state, the latest first.
 pub(super) fn earlier_moves<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
     let mut rows = owners(timeline, subject);
-    rows.extend(reports(timeline, subject));
+    rows.extend(reports(timeline, subject.shard));
     rows.extend(requests(timeline, subject).iter().map(|alike| exchange::row(timeline, alike)));
     rows.retain(|row| row.event.number >= subject.since);
     course::sorted::sort_by_key(&mut rows, |row| Reverse(row.event.number));
@@ -124,24 +139,28 @@ fn is_late(timeline: &Timeline<'_>, exchange: &Exchange<'_>) -> bool {
 
 fn owners<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
     let rows = timeline.configurations.windows(2).filter_map(|pair| {
-        let old = *pair[0].owners.get(subject.shard?)?;
-        let new = *pair[1].owners.get(subject.shard?)?;
+        let shard = subject.shard?;
+        let old = *pair[0].owners.get(shard)?;
+        let new = *pair[1].owners.get(shard)?;
         let name = |id| match timeline.group_with_id(id) {
             Some(group) => sentence!("verbatim", text = &timeline.groups[group].0),
             None => sentence!("story-no-group"),
         };
         let number = pair[1].number;
-        let text = sentence!("story-new-owner", number, owner = name(new), old = name(old));
+        // The configurations between these two may be unknown.
+        let before = pair[0].number;
+        let text =
+            sentence!("story-new-owner", shard, number, owner = name(new), before, old = name(old));
         (new != old).then_some(Row { event: pair[1].event, text })
     });
     rows.collect()
 }
 
 /// Lists what groups report about the shard. Each server reports it, and again after a restart.
-fn reports<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
+fn reports<'t>(timeline: &Timeline<'t>, shard: Option<usize>) -> Vec<Row<'t>> {
     let reports = timeline.events.iter().filter_map(|event| {
         let EventKind::Sharded { server, did } = &event.what else { return None };
-        let is_move = shard_in(event)? == subject.shard? && !matches!(did, ShardFact::Wrote { .. });
+        let is_move = shard_in(event)? == shard? && !matches!(did, ShardFact::Wrote { .. });
         is_move.then(|| Row::of_action(event, &timeline.group_name(server.server)))
     });
     let mut rows: Vec<Row<'t>> = Vec::new();

@@ -35,6 +35,8 @@ pub(super) fn leaders_and_partitions<'t>(
     for position in subject.operations.iter().rev().filter(|_| !timeline.is_sharded()) {
         let end = timeline.operations[*position].returned.map_or(u64::MAX, |event| event.number);
         let election = timeline.elections.iter().rfind(|(event, _)| event.number < end);
+        // A run's only leader is no news.
+        let election = election.filter(|_| timeline.elections.len() > 1);
         rows.extend(election.and_then(|&(event, term)| {
             let server = timeline.name(event.what.server()?);
             Some(Row { event, text: sentence!("story-leads", server, term) })
@@ -156,7 +158,10 @@ pub(super) fn snapshot<'t>(timeline: &Timeline<'t>, event: &'t Event) -> Option<
     Some((index, Row { event, text }))
 }
 
-fn groups_down<'t>(timeline: &Timeline<'t>, involved: &SortedSet<usize>) -> Vec<Row<'t>> {
+pub(super) fn groups_down<'t>(
+    timeline: &Timeline<'t>,
+    involved: &SortedSet<usize>,
+) -> Vec<Row<'t>> {
     let end = viewer::steps::teardown(timeline.trace, timeline.events.len());
     let mut down = SortedMap::new();
     for event in &timeline.events[..end.unwrap_or(timeline.events.len())] {

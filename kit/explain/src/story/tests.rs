@@ -6,6 +6,7 @@ use proptest::test_runner::RngSeed;
 use trace::file::AnnotatedTrace;
 use trace::{About, EventKind, LockStep};
 
+mod chain;
 mod journal;
 mod rules;
 
@@ -84,7 +85,8 @@ fn told(steps: &str, id: CauseId, message: &str) -> Vec<String> {
 /// Returns the story of a run in which a handler of S0 waits at the end.
 fn texts(trace: &AnnotatedTrace, cause: Cause) -> Vec<String> {
     let name = String::from("S0/KV.Wait (x2)");
-    let mut failed_at = course::FailedAt::default();
+    let seconds = trace.events.last().map_or(0.0, |last| last.at.as_secs_f64());
+    let mut failed_at = course::FailedAt { seconds, ..course::FailedAt::default() };
     failed_at.waiting.rows.push(ThreadRow {
         name,
         place: Some("a.rs:7".into()),
@@ -93,7 +95,7 @@ fn texts(trace: &AnnotatedTrace, cause: Cause) -> Vec<String> {
     let failed_at = Some(failed_at);
     let run = Run { failed_at, verdict: RunVerdict::Fail, cause: Some(cause), ..Run::default() };
     let evidence = Evidence { run: &run, trace: Some(trace), folder: None, sources: "".as_ref() };
-    let Finding { seen, details, .. } = find(&evidence).remove(0);
+    let Finding { seen, details, .. } = find(&evidence).pop().expect("a story");
     let rows = [seen].into_iter().chain(details.into_iter().map(|row| row.text));
     rows.map(|row| row.text(Language::English)).collect()
 }
@@ -135,7 +137,7 @@ fn a_key_that_is_not_served_has_the_moves_and_restarts_of_its_shard() {
         "client 2 to G2.0: Install(0, 2), has not arrived",
         "G2.0 restarted, with a snapshot on disk",
         "client 1 last asks for a configuration; 41 requests follow",
-        "configuration 2 gives the shard to G2 (before: G1)",
+        "shard 0 belongs to G2 in configuration 2 (in 1: G1)",
         "client 1 to G2.0: Get -> WrongGroup, 40 times",
     ];
     assert_eq!(told(&steps, CauseId::ClerkAnswered, "it waits"), expected);
@@ -153,6 +155,17 @@ fn a_change_without_effect_has_the_lost_reply_of_its_controller() {
         "client 2 to C0: Put(<config 2>) -> Version",
     ];
     assert_eq!(told(&steps, CauseId::ChangeTakesEffect, "no change")[1..], expected);
+}
+
+#[test]
+fn a_waiting_controller_names_the_receiver_that_it_has_not_asked() {
+    let told = |server| {
+        let asks = looped(&format!("client 2 -> {server} KV.Move silent | Freeze | Keys"));
+        let steps = format!("{SHARDED}\nclient 2 called | configuration 2 [2, 2]\n{asks}-- wait");
+        told(&steps, CauseId::ClerkAnswered, "it waits").remove(0)
+    };
+    assert!(told("G1.1").ends_with("It has sent nothing to G2"), "{}", told("G1.1"));
+    assert!(told("G2.1").ends_with("keeps asking"), "{}", told("G2.1"));
 }
 
 #[test]
@@ -209,7 +222,7 @@ fn a_read_without_a_round_and_a_handler_that_hangs_are_named() {
     let asks = "client 1 called | get \"a\"\na: client 1 -> S0 KV.Get arrived | Get";
     let answers = "a answered silent | Old\nclient 1 returned | 3 bytes";
     let read =
-        |steps: [&str; 3]| told(&steps.join("\n"), CauseId::ReadsLastWrite, "stale").remove(3);
+        |steps: [&str; 3]| told(&steps.join("\n"), CauseId::ReadsLastWrite, "stale").remove(2);
     assert_eq!(read([asks, round, answers]), "client 1: get \"a\" returns 3 bytes from S0");
     assert!(read([round, asks, answers]).ends_with("answered before a majority replied"));
     assert!(told(asks, CauseId::ClerkAnswered, "it waits")[1].ends_with("has not returned"));

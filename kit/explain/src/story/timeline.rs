@@ -7,12 +7,15 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::time::Duration;
 use trace::file::AnnotatedTrace;
-use trace::{About, Event};
+use trace::{About, Event, Party};
 
 mod read;
 
 /// The group that stores the configurations of a sharded service.
 const STORE: &str = "C";
+
+/// One of so many queries in a row has reached the leader of the controllers.
+const LAST_QUERIES: usize = 10;
 
 const OPERATION_CHARS: usize = 48;
 
@@ -107,6 +110,27 @@ impl<'t> Timeline<'t> {
 
     pub fn group_of(&self, server: usize) -> Option<usize> {
         self.groups.iter().position(|(_, servers)| servers.contains(&server))
+    }
+
+    /// Returns the event that shows a group's latest leader, with its term.
+    pub fn last_election(&self, group: usize) -> Option<(&'t Event, u64)> {
+        let servers = &self.groups[group].1;
+        let is_own = |event: &Event| event.what.server().is_some_and(|it| servers.contains(&it));
+        let own = self.elections.iter().filter(|(event, _)| is_own(event));
+        own.max_by_key(|(_, term)| *term).copied()
+    }
+
+    /// Returns the number of the newest configuration that is known, and its owner of a shard. A
+    /// waiting client may have read one that no group has adopted.
+    pub fn newest_owner(&self, shard: usize, waiting: Option<usize>) -> Option<(u64, u64)> {
+        let is_query = |it: &&Exchange| {
+            waiting.is_some() && it.call.from == waiting.map(Party::Client) && self.is_store(it.to)
+        };
+        let queries = self.exchanges.iter().rev().filter(is_query).take(LAST_QUERIES);
+        let read = queries.filter_map(|query| contents::owners_in(query.reply?));
+        let known = self.configurations.last().map(|it| (it.number, it.owners.to_vec()));
+        let (number, owners) = read.chain(known).max_by_key(|(number, _)| *number)?;
+        Some((number, *owners.get(shard)?))
     }
 
     pub fn is_sharded(&self) -> bool {

@@ -5,10 +5,10 @@ use super::subject::Subject;
 use super::timeline::{Timeline, without_digits};
 use super::{Row, Story, folded, group_state, operations};
 use crate::{Sentence, sentence};
-use course::{ThreadRow, sorted};
+use course::{SortedSet, ThreadRow, sorted};
 use std::cmp::Reverse;
 use std::time::Duration;
-use trace::{Failure, Party};
+use trace::{About, Failure, Party};
 
 /// A shorter wait has not made a test give up.
 pub(super) const LONG_WAIT: Duration = Duration::from_secs(1);
@@ -33,7 +33,10 @@ pub(super) fn story<'t>(
     };
     let own: Vec<&Exchange<'t>> = timeline.exchanges.iter().filter(is_own).collect();
     let kinds = kinds(timeline, &own);
-    let verdict = verdict(timeline, client, &own, &kinds);
+    let mut verdict = verdict(timeline, client, &own, &kinds);
+    if let Some(groups) = unasked_receivers(timeline, subject, &own) {
+        verdict = sentence!("story-unasked", verdict, groups);
+    }
     let mut rows: Vec<_> =
         kinds.iter().map(|alike| request_row(timeline, alike, threads)).collect();
     let asked = own.iter().rfind(|exchange| !timeline.is_store(exchange.to));
@@ -46,6 +49,25 @@ pub(super) fn story<'t>(
         rows.extend(call.map(|call| operations::row(timeline, call)));
     }
     Some(Story { heading: sentence!("story-verdict", thing = thing.clone(), verdict), rows })
+}
+
+/// If a controller waits, names the groups that gain shards by its change, and that it has not
+/// asked anything.
+fn unasked_receivers(
+    timeline: &Timeline<'_>,
+    subject: &Subject<'_>,
+    own: &[&Exchange<'_>],
+) -> Option<String> {
+    let change = &timeline.operations[*subject.operations.last()?];
+    let About::Configuration { number, owners } = change.about? else { return None };
+    let before = timeline.configurations.last().filter(|last| last.number + 1 == *number)?;
+    let gains = owners.iter().zip(before.owners).filter(|(new, old)| new != old);
+    let receivers: SortedSet<usize> =
+        gains.filter_map(|(new, _)| timeline.group_with_id(*new)).collect();
+    let is_asked = |group: &usize| own.iter().any(|it| timeline.group_of(it.to) == Some(*group));
+    let unasked = receivers.into_iter().filter(|group| !is_asked(group));
+    let names: Vec<&str> = unasked.map(|group| timeline.groups[group].0.as_str()).collect();
+    (!names.is_empty() && change.called.at >= timeline.complete_since).then(|| names.join(" "))
 }
 
 /// Groups the requests by their outcomes. Those that go on in the second half of the wait come

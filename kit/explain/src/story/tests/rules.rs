@@ -123,6 +123,55 @@ fn a_test_that_times_out_while_operations_return_is_slow() {
     assert!(told(&stuck, CauseId::TimeLimit, "too long")[0].contains("Stuck: client 2"));
 }
 
+/// Returns 40 gets of 80 ms. The handler of each waits for 60 ms, and then Raft saves its entry.
+fn slow_gets() -> AnnotatedTrace {
+    let round = |tenth| {
+        format!(
+            "at {tenth}00\n{GET}\nc{tenth}: client 1 -> S0 KV.Get arrived | Get
+            at {tenth}60\nS0 saved\nat {tenth}80\nS0 -> S1 AppendEntries t1 [1] matched unsaved
+            c{tenth} answered silent | Value\nclient 1 returned | x\n"
+        )
+    };
+    let mut trace = annotated(&format!("{}!! slow", String::from_iter((10..50).map(round))));
+    let mut waits = Vec::new();
+    for event in &mut trace.trace.events {
+        match &mut event.what {
+            EventKind::Saved { state_bytes, .. } => *state_bytes = event.number as usize,
+            EventKind::Returned { .. } => waits.push(trace::LongestWait {
+                returned: event.number,
+                place: String::from("rsm/src/lib.rs:7"),
+                is_in_handler: true,
+                time: std::time::Duration::from_millis(60),
+                count: 1,
+            }),
+            EventKind::Violated { .. } => {
+                trace.about.insert(event.number, About::LongestWaits(waits.clone()));
+            }
+            _ => {}
+        }
+    }
+    trace
+}
+
+#[test]
+fn a_slow_operation_has_its_longest_wait_and_the_time_of_its_entry() {
+    let rows = texts(&slow_gets(), Cause::new(CauseKind::Check, CauseId::OperationSpeed, ""));
+    let wait = "the handler waits 0.060 s at rsm/src/lib.rs:7";
+    assert_shows(&rows, &[wait, "begins on S0", "is in S0's log, and is saved", "sends entry 1"]);
+}
+
+#[test]
+fn a_client_that_is_never_answered_is_not_slow_because_another_has_waited_long() {
+    let quick = |tenth| format!("at 4{tenth}0\n{GET}\nclient 1 returned | x\n");
+    let steps = format!(
+        "at 100\nclient 2 called | get \"b\"\nclient 3 called | get \"c\"\nat 4000
+        client 3 returned | x\n{}",
+        String::from_iter((80..100).map(quick))
+    );
+    let rows = told(steps.trim_end(), CauseId::ClerkAnswered, "it waits");
+    assert!(rows[0].contains("Stuck: client 2"), "{rows:?}");
+}
+
 #[test]
 fn a_large_state_has_the_saves_of_its_server() {
     let rows = told(&format!("{GET}\nS1 saved"), CauseId::LogTooLong, "too large");
