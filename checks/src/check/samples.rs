@@ -43,6 +43,12 @@ pub fn check_bugs(check: &CheckRun) -> Result<(), Problem> {
     run_zoo(check, arguments(check, Command::ZooBugs))
 }
 
+/// Fails if the report on a sharded bug contradicts the configurations of its run.
+pub fn check_reports_on_shards(check: &CheckRun) -> Result<(), Problem> {
+    let names = vec![String::from("4B")];
+    run_zoo(check, Arguments { command: Command::ZooExplain, names, ..Arguments::default() })
+}
+
 pub fn check_several(check: &CheckRun) -> Result<(), Problem> {
     run_zoo(check, arguments(check, Command::ZooSeveral))
 }

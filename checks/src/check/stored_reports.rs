@@ -17,7 +17,7 @@ use staff::zoo::plant::Planter;
 const SETTINGS: [&str; 4] = ["JOBS=1", "LC_ALL=C", "NO_COLOR=1", "RUST_BACKTRACE=0"];
 
 /// The labels of the entries that depend on this machine's paths or on real time.
-const NOISY_LABELS: [&str; 3] = ["picture", "files", "shrunk"];
+const NOISY_LABELS: [&str; 4] = ["picture", "files", "shrunk", "more"];
 
 /// Words of the lines that sum up a command or show its progress, in real time.
 const NOISY_WORDS: [&str; 3] = [" s of CPU", " scenarios of ", " tests done, "];
@@ -105,15 +105,19 @@ fn without_counter(mut tree: Tree, sources: Tree) -> Tree {
 }
 
 /// Leaves out the entries that differ from machine to machine. The output of a failure begins with
-/// the heading of its report, because the lines above it show the progress in real time.
+/// its scenario or its heading, because the lines above them show the progress in real time.
 fn without_noise(output: &str) -> String {
     let mut text = String::new();
     let mut is_noise = false;
     let lines: Vec<&str> = output.lines().collect();
-    let heading = lines.iter().rposition(|line| begins_entry(line) && line.contains("  Test ("));
-    for &line in &lines[heading.unwrap_or(0)..] {
+    let heading = lines.iter().rposition(|line| {
+        begins_entry(line) && (line.contains("  Test (") || line.ends_with(", simulated"))
+    });
+    let scenario = lines.iter().rposition(|line| has_label(line, "scenario"));
+    for &line in &lines[scenario.into_iter().chain(heading).min().unwrap_or(0)..] {
         if begins_entry(line) {
-            is_noise = NOISY_LABELS.iter().any(|label| has_label(line, label))
+            is_noise = line.starts_with(' ')
+                && NOISY_LABELS.iter().any(|label| has_label(line, label))
                 || NOISY_WORDS.iter().any(|words| line.contains(words));
         }
         if !is_noise {

@@ -40,13 +40,11 @@ pub fn without_code(sample: &str) -> String {
         if begins_entry(line) {
             is_quoting = has_label(line, "look at");
         }
-        let place = line.rsplit("  ").next().filter(|end| end.contains(".rs:"));
-        match (line.split_once(": "), place) {
-            (Some((function, _)), None) if is_quoting => text.extend([function, ": ...\n"]),
-            (Some((function, _)), Some(place)) if is_quoting => {
-                text.extend([function, ": ...  ", place, "\n"]);
-            }
-            _ => text.extend([line, "\n"]),
+        match line.split_once(": ") {
+            _ if !is_quoting || begins_entry(line) => text.extend([line, "\n"]),
+            Some((start, _)) if start.contains(".rs:") => text.extend([start, ": ...\n"]),
+            // The code goes on in this line.
+            _ => {}
         }
     }
     text

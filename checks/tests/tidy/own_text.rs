@@ -42,6 +42,7 @@ const READERS: &[(&str, &str)] = &[
     ("kit/lab/src/log_topics.rs", "the student's source code"),
     ("kit/lab/src/printed.rs", "the columns of log.txt"),
     ("kit/lab/src/progress/tracked.rs", "the first line of progress.txt"),
+    ("kit/lab/src/run/artifacts.rs", "the line between the two parts of report.txt"),
     ("kit/lab/src/run/build_error.rs", "Cargo's output"),
     ("kit/lab/src/run/contract.rs", "the comments of signatures.rs"),
     ("kit/lab/src/run/unit_tests.rs", "the output of Rust's test runner"),

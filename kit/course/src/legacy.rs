@@ -113,6 +113,29 @@ pub(crate) fn evidence<'w>(what: &'w str, claim: &str) -> Option<&'w str> {
     what.strip_prefix(claim)?.strip_prefix(": ")
 }
 
+/// Whether a line below a broken rule introduces the reply that the rule has seen.
+pub fn introduces_reply(line: &str) -> bool {
+    line.starts_with("the rule saw ") && line.contains("'s reply through ")
+}
+
+/// Splits off the suspicion of the rules, which the harness appends to a failed check.
+pub(crate) fn without_suspicion(evidence: &str) -> (&str, Option<&str>) {
+    let parts = evidence.split_once("; before that, ");
+    parts.map_or((evidence, None), |(observed, earlier)| (observed, Some(earlier)))
+}
+
+/// Splits off the reference to the paper or to the lab with which a rule ends its evidence.
+pub(crate) fn without_source(evidence: &str) -> (&str, Option<&str>) {
+    let is_source = |text: &str| {
+        let is_section = ["5.2", "7"].contains(&text);
+        is_section || ["figure ", "section ", "Lab "].iter().any(|word| text.contains(word))
+    };
+    match evidence.strip_suffix(')').and_then(|rest| rest.rsplit_once(" (")) {
+        Some((observed, source)) if is_source(source) => (observed, Some(source)),
+        _ => (evidence, None),
+    }
+}
+
 /// Returns a note that was stored without an id.
 pub(crate) fn note(text: String) -> Note {
     if let Some(list) = text.strip_prefix("rules not checked: ") {

@@ -238,16 +238,6 @@ impl Run {
         }
     }
 
-    /// What went wrong, with the evidence: `broken: one vote a term. S2 voted for ..`.
-    pub fn in_full(&self) -> String {
-        if let Some((claim, Some(evidence))) = self.marked_claim() {
-            let first = evidence.chars().take(1).flat_map(char::to_uppercase);
-            let evidence: String = first.chain(evidence.chars().skip(1)).collect();
-            return format!("{claim}. {evidence}");
-        }
-        self.open_task().or(self.what.clone()).unwrap_or_default()
-    }
-
     /// If the message begins with a property, returns it and the evidence after it. The property is
     /// marked, because its name alone would read as if it held.
     fn marked_claim(&self) -> Option<(String, Option<&str>)> {
@@ -338,8 +328,7 @@ mod tests {
                 .map(failed);
         assert_eq!(slow.in_brief(), "operations are too slow: each takes 40ms");
         assert_eq!(unanswered.in_brief(), "not met: every clerk is answered");
-        assert_eq!(unanswered.in_full(), "not met: every clerk is answered. Each takes 40ms");
-        assert_eq!(needless.in_full(), "needless elections: each takes 40ms");
+        assert_eq!(needless.in_brief(), "needless elections");
     }
 
     #[test]

@@ -104,22 +104,32 @@ pub fn seen(finding: &Finding, language: Language) -> String {
     }
 }
 
-/// Returns each label of a finding's details, with its rows. The places of a label's rows are in
-/// one column, if that fits into `width`.
-pub fn details(finding: &Finding, language: Language, width: usize) -> Vec<(String, Vec<String>)> {
-    let rows = |details: &[Detail]| {
-        let length = |detail: &Detail| display_width(&detail.text.text(language));
-        let placed = details.iter().filter(|detail| detail.place.is_some());
-        let column = placed.map(length).max().unwrap_or(0);
-        details.iter().map(|detail| row(detail, language, column, width)).collect()
-    };
-    let groups = finding.details.chunk_by(|one, next| one.label == next.label);
-    groups.map(|details| (details[0].label.text(language), rows(details))).collect()
+/// Whether a detail belongs to the guesses at the faulty lines.
+pub fn is_look_at(detail: &Detail) -> bool {
+    detail.label.id == "label-look-at"
+}
+
+/// Returns the label and the text of each detail. Only the first of several with the same label
+/// gets it, unless that is a time. Their places are in one column, if that fits into `width`.
+pub fn details(all: &[&Detail], language: Language, width: usize) -> Vec<(String, String)> {
+    let mut rows = Vec::new();
+    for alike in all.chunk_by(|one, next| one.label == next.label && next.label.id != "verbatim") {
+        let length = |detail: &&Detail| display_width(&detail.text.text(language));
+        let column = alike.iter().filter(|it| it.place.is_some()).map(length).max().unwrap_or(0);
+        for (position, detail) in alike.iter().enumerate() {
+            let label = if position == 0 { detail.label.text(language) } else { String::new() };
+            rows.push((label, row(detail, language, column, width)));
+        }
+    }
+    rows
 }
 
 fn row(detail: &Detail, language: Language, column: usize, width: usize) -> String {
     let text = detail.text.text(language);
     let Some(place) = &detail.place else { return text };
+    if is_look_at(detail) {
+        return format!("{place}  {text}");
+    }
     let aligned = format!("{}  {place}", padded(&text, column));
     let row = if display_width(&aligned) <= width { aligned } else { format!("{text}  {place}") };
     row.trim_start().to_owned()

@@ -14,7 +14,7 @@ use crate::progress::{Last, Progress};
 use crate::report::console::Console;
 use crate::report::failure::{Failure, Lines};
 use crate::report::json_file::open_json;
-use crate::report::{stress as report, terminal};
+use crate::report::{steps, stress as report};
 use crate::run::cargo::Cargo;
 use crate::run::event::RunEvent;
 use crate::run::interrupt::forget_interruption;
@@ -176,7 +176,7 @@ fn shrink_and_report(
         // During shrinking, Ctrl-C asks for the report.
         forget_interruption();
     }
-    let (again, width) = (command_to_reproduce(&selected, &run), terminal::width());
+    let (again, width) = (command_to_reproduce(&selected, &run), session.screen().width);
     let as_generated = Run { seed: test.runs[0].seed, ..run.clone() };
     Progress::set(&built.artifacts.root, &test.name, Last::failed(&as_generated, again.clone()));
     let failure = Failure { selected: &selected, run: &run, also: &[] };
@@ -187,7 +187,8 @@ fn shrink_and_report(
     }
     // An empty line and the summary follow. The summary may take two rows.
     let screen = session.screen().above(&end).above("\n\n\n");
-    let text = format!("\n{}{end}", failure.report(console.colors, screen));
+    let steps = steps::listed(&run, screen.width);
+    let text = format!("\n{steps}\n{}{end}", failure.screen(console.colors, screen));
     let shortest = &mut test.failures[0].shortest;
     (shortest.again, shortest.files, shortest.scenario) = (again, run.files, shrunk);
     Ok(text + "\n")

@@ -5,6 +5,7 @@ pub mod captions;
 pub mod commentary;
 
 use crate::exit::CommandError;
+use crate::run::artifacts::REPORT_FILE;
 use crate::run::origin::Origin;
 use crate::{step_notes, user_files};
 use course::{Run, Test, root};
@@ -39,7 +40,7 @@ pub fn page_of(source: &Path) -> PathBuf {
 pub fn write(mut picture: Picture, source: &Path) -> Result<PathBuf, CommandError> {
     let page = page_of(source);
     if !picture.commentary.has_passed {
-        picture.failure = fs::read_to_string(source.join("report.txt")).ok().and_then(first_line);
+        picture.failure = fs::read_to_string(source.join(REPORT_FILE)).ok().and_then(first_line);
     }
     user_files::write(&page, &picture.html(), PICTURE_MARK)?;
     Ok(page)

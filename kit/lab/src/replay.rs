@@ -185,8 +185,7 @@ impl Replay<'_> {
             }
             _ => {
                 let failure = Failure { selected: &self.selected, run: &run, also: &[] };
-                let screen = terminal::screen().above(&summary);
-                failure.report(Colors::for_stdout(), screen)
+                failure.whole(Colors::for_stdout(), terminal::width())
             }
         };
         let text = log.unwrap_or_default() + &text + &summary;

@@ -101,7 +101,7 @@ impl<'s> Session<'s> {
 
     /// The screen for the last report. The verdict of `lab finish` follows that of a stage.
     pub fn screen(&self) -> Screen {
-        terminal::screen().above(if self.arguments.is_stage { "\n" } else { "" })
+        terminal::screen_of_failure().above(if self.arguments.is_stage { "\n" } else { "" })
     }
 
     pub fn profile(&self) -> Profile {

@@ -164,8 +164,9 @@ impl ShrinkSearch<'_> {
         if let Some(passes) = passing_run_line(shrunk) {
             lines.add("passes", &passes);
         }
+        let screen = terminal::screen_of_failure();
         // The schedule may be long, so it comes first.
-        format!("{}\n{}", lines.text(), failure.report(Console::open().colors, terminal::screen()))
+        format!("{}\n{}", lines.text(), failure.screen(Console::open().colors, screen))
     }
 }
 

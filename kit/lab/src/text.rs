@@ -81,6 +81,24 @@ fn words(line: &str) -> Box<dyn Iterator<Item = Word<'_>> + '_> {
     Box::new(words.into_iter())
 }
 
+/// Keeps only the last digits of each very long number, such as a random command. A number just
+/// below 2^64 stays, because it shows a subtraction that has wrapped around.
+pub fn with_short_numbers(text: &str) -> String {
+    const MIN_DIGITS: usize = 15;
+    const KEPT_DIGITS: usize = 4;
+    let is_in_word = |character: char| character.is_alphanumeric() || "_-/=.\"".contains(character);
+    let shorten = |piece: &str| {
+        let word = piece.trim_end_matches(|last| last == '.' || !is_in_word(last));
+        match word.parse::<u64>() {
+            Ok(number) if word.len() >= MIN_DIGITS && number < u64::MAX - u64::from(u32::MAX) => {
+                format!("..{}", &piece[word.len() - KEPT_DIGITS..])
+            }
+            _ => piece.to_owned(),
+        }
+    };
+    text.split_inclusive(|character| !is_in_word(character)).map(shorten).collect()
+}
+
 /// Appends spaces up to a width in columns. A Chinese character takes two.
 pub fn padded(text: &str, width: usize) -> String {
     format!("{text}{}", " ".repeat(width.saturating_sub(display_width(text))))
@@ -117,4 +135,14 @@ fn chinese_is_wrapped_between_characters_but_not_in_a_path_or_before_a_comma() {
     assert_eq!(lines("领导者说，你好 ab"), ["领导者", "说，你好", "ab"]);
     assert_eq!(lines("见 场景/很长的名字.txt"), ["见", "场景/很长的名字.txt"]);
     assert_eq!(lines("one two  three"), ["one two", "three"]);
+}
+
+#[test]
+fn only_long_numbers_that_stand_alone_are_shortened() {
+    let short = with_short_numbers("on 7128620591569072039, [5435318765696229128] 在");
+    assert_eq!(short, "on ..2039, [..9128] 在");
+    let kept = "index 18446744073709551615 of seed-7128620591569072039/ SEED=7128620591569072039";
+    assert_eq!(with_short_numbers(kept), kept);
+    let own = "0.123456789012345678 tmp.1234567890123456789 \"1234567890123456789\"";
+    assert_eq!(with_short_numbers(own), own);
 }

@@ -4,7 +4,7 @@
 
 pub(crate) mod comments;
 pub(crate) mod lines;
-mod pasted;
+pub(crate) mod pasted;
 
 use crate::check::Totals;
 use crate::edition::DEFAULT_EDITION;
@@ -84,7 +84,10 @@ impl Scenario {
 
 impl Edition {
     fn parse(&self, text: &str) -> Result<Script, LineError> {
-        let (lines, end) = lines::split(text);
+        let (mut lines, end) = lines::split(text);
+        if let Some((heading, _)) = find_heading(&lines) {
+            lines = pasted::with_letters(lines, heading);
+        }
         let missing = Line { number: end, text: String::new() };
         let (version, part, steps) = match find_heading(&lines) {
             Some((heading, name)) => {

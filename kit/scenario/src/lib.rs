@@ -39,6 +39,8 @@ pub use edition::Edition;
 pub use file::comments::comments;
 #[doc(hidden)]
 pub use file::lines::decode;
+#[doc(hidden)]
+pub use file::pasted::with_servers;
 pub use file::{FILE_NAME, LineError};
 pub use part::{Feature, Part};
 pub use script::Script;

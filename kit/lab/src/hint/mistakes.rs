@@ -55,8 +55,8 @@ pub fn all(page: &Page, language: Language) -> String {
 fn format_finding(finding: &Finding, pages: &[Page], language: Language) -> String {
     let label = findings::label(finding, language).unwrap_or_default();
     let mut text = labelled(label, &[findings::seen(finding, language)]);
-    for (label, rows) in findings::details(finding, language, 0) {
-        text += &labelled(&label, &rows);
+    for (label, row) in findings::details(&Vec::from_iter(&finding.details), language, 0) {
+        text += &labelled(&label, &[row]);
     }
     text + &format_mistakes(&finding.mistakes, pages, language)
 }

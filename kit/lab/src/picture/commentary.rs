@@ -5,7 +5,7 @@ use crate::findings::{label, seen};
 use crate::language::language_of_user;
 use crate::run::origin::Origin;
 use crate::text::printable_up_to;
-use course::{Run, RunVerdict};
+use course::{Run, RunVerdict, Statement};
 use explain::{Finding, Kind};
 use viewer::Commentary;
 
@@ -15,7 +15,7 @@ pub fn of(origin: Option<&Origin>, run: &Run, findings: &[Finding]) -> Commentar
     let language = language_of_user();
     let mut commentary = Commentary {
         has_passed: run.verdict == RunVerdict::Pass,
-        what: run.what.as_ref().map(|_| shortened(&run.in_full())),
+        what: Statement::of(run).map(|statement| shortened(&statement.to_string())),
         ..Commentary::default()
     };
     if let Some(origin) = origin {

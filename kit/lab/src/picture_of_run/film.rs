@@ -69,7 +69,10 @@ pub fn play_on(
     } else if result.verdict == RunVerdict::Pass {
         Sequel::NoHarm
     } else if result.failed_at.is_some() && result.what != run.what {
-        Sequel::Harm(Box::new(film), result.in_full())
+        Sequel::Harm(
+            Box::new(film),
+            course::Statement::of(&result).map(|it| it.to_string()).unwrap_or_default(),
+        )
     } else {
         Sequel::Unknown
     })

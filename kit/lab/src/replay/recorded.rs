@@ -121,7 +121,7 @@ impl Replay<'_> {
                 one_run::passed_lines(&run) + &labelled("log", &log)
             }
             _ => Failure { selected: self.selected(), run: &run, also: &[] }
-                .report(Colors::for_stdout(), terminal::screen().above(&last)),
+                .whole(Colors::for_stdout(), terminal::width()),
         };
         results.add(0, run);
         Ok(log + &report + &last)

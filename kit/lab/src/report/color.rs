@@ -16,7 +16,6 @@ const RED: u8 = 31;
 const YELLOW: u8 = 33;
 
 impl Colors {
-    #[cfg(test)]
     pub fn plain() -> Colors {
         Colors { is_enabled: false }
     }

@@ -1,44 +1,42 @@
-//! The report of a failure. A terminal shows only the end of a long output, so the details come
-//! first: the files, the state of the servers and the last events. The report ends with its
-//! [`conclusion`]: what is wrong, the wrong step or the clue, and what to type next.
+//! The report of a failure, in two forms. The screen has what happened, what was expected, the
+//! deciding evidence, where to look, and the next command. The whole report has everything. It
+//! begins with the details, because a terminal shows only the end of a long output.
 
 use crate::findings::is_long;
 use crate::picture;
 use crate::report::color::Colors;
 use crate::report::screen::Screen;
-use crate::report::steps::add_steps;
-use crate::run::artifacts::Artifacts;
-use crate::run::reproduce::{command_to_reproduce, command_to_shrink, command_to_simulate};
+use crate::report::steps;
+use crate::run::artifacts::{Artifacts, REPORT_FILE, add_to_report};
+use crate::run::reproduce::{
+    command_to_reproduce, command_to_shrink, command_to_simulate, is_replayed,
+};
 use crate::select::SelectedTest;
-use crate::text::{after, counted, is_backtrace_line, short, typed};
-use conclusion::Conclusion;
-use course::{CauseKind, MAKE, Run, RunRecord, RunVerdict, SeedSearch, seed_with_version};
+use crate::text::{after, counted, short, typed};
+use conclusion::{Conclusion, Need};
+use course::{MAKE, Run, RunRecord, SeedSearch, Statement, seed_with_version};
+use evidence::Evidence;
 use explain::Finding;
 use explanation::Explanation;
 use labos::files::canonical;
-use std::path::Path;
+use lines::{Form, LABEL_WIDTH};
+use std::path::{Path, PathBuf};
 use trace::file;
 
 mod conclusion;
+mod evidence;
 mod explanation;
 mod for_grade;
 mod lines;
 mod scene;
-mod story;
 #[cfg(test)]
 mod tests;
 mod threads;
 
 pub use lines::Lines;
 
-/// The maximum number of lines that show the evidence for the message.
-const MAX_DETAIL_LINES: usize = 14;
-
-/// The maximum number of lines that describe the servers if there are no events.
-const MAX_SERVER_LINES: usize = 8;
-
-/// The maximum number of lines from a process that died without a report of its own.
-const MAX_OUTPUT_LINES: usize = 24;
+/// The maximum number of lines of `what` on a screen.
+const MAX_WHAT_LINES: usize = 5;
 
 /// The maximum width of the heading. On a wider line, the seed at its end would be easy to miss.
 const MAX_HEADING_WIDTH: usize = 100;
@@ -53,57 +51,99 @@ pub struct Failure<'f> {
 }
 
 impl Failure<'_> {
-    /// Returns the report. Its conclusion fits on the screen. Only commands and long words exceed
-    /// the width.
-    pub fn report(&self, colors: Colors, screen: Screen) -> String {
-        self.text(colors, screen, true)
+    /// Returns as much of the report as fits on the screen, and adds the whole to the run's files.
+    /// Only commands and long words exceed the width.
+    pub fn screen(&self, colors: Colors, screen: Screen) -> String {
+        let heading = self.heading(colors, screen.width, true);
+        if let Some(text) = self.without_evidence(screen.width) {
+            return heading + &text;
+        }
+        let explanation = Explanation::of(self.run, screen.width);
+        let file = self.save(&self.whole_text(&explanation, screen.width), screen.width);
+        let form = Form { width: screen.width, is_screen: true };
+        let mut conclusion = self.conclusion(&explanation, form);
+        conclusion.add(Need::IfRoom, &self.other_tests(form));
+        self.add_commands(&mut conclusion, form);
+        conclusion.add(Need::Always, &self.more(file.as_deref(), screen.width));
+        let rows = conclusion.fitted(screen.above(&heading));
+        heading + &rows
     }
 
-    /// Returns the report without the servers and the events, for a failure that another follows.
-    pub fn brief_report(&self, colors: Colors, width: usize) -> String {
-        self.text(colors, Screen::new(width, None), false)
+    /// Returns the whole report, and adds it to the run's files.
+    pub fn whole(&self, colors: Colors, width: usize) -> String {
+        let text = self.without_evidence(width).unwrap_or_else(|| {
+            let text = self.whole_text(&Explanation::of(self.run, width), width);
+            self.save(&text, width);
+            text
+        });
+        self.heading(colors, width, false) + &text
     }
 
-    fn text(&self, colors: Colors, screen: Screen, has_scene: bool) -> String {
-        let (run, heading) = (self.run, self.heading(colors, screen.width));
-        let mut details = Lines::new(screen.width);
-        // The task says what is missing. Nothing else about the run would help.
-        if run.open_task().is_some() {
-            details.add("what", &run.in_full());
-            self.add_other_tests(&mut details);
-            self.add_hint(&mut details);
-            return heading + &details.text();
-        }
-        if run.has_departed() {
-            self.add_departure(&mut details);
-            return heading + &details.text();
-        }
-        self.add_other_tests(&mut details);
-        let explanation = Explanation::of(run, screen.width);
-        self.add_origin(&explanation.findings, &mut details);
-        if let Some(failed_at) = run.failed_at.as_ref().filter(|_| has_scene) {
-            match explanation.scene.clone() {
-                Some(scene) => details = details.followed_by(scene),
-                None => details.add_preformatted(failed_at.servers.lines(), MAX_SERVER_LINES),
+    /// Says where the whole report is.
+    fn more(&self, file: Option<&Path>, width: usize) -> Lines {
+        let text = match (file.map(typed), is_replayed(self.selected, self.run)) {
+            (Some(file), true) => {
+                // Commands find the latest run, so its path need not take a second row.
+                let with = |file: &str| format!("the replay and {file} have everything");
+                let fits = LABEL_WIDTH + with(&file).chars().count() <= width;
+                let is_default = self.run.files.as_deref().is_some_and(is_latest);
+                with(if fits || !is_default { &file } else { REPORT_FILE })
             }
-            details.add("seen by", &failed_at.thread);
-        }
-        add_steps(run, &mut details);
-        let mut conclusion = self.conclusion(&explanation, screen.width);
-        self.add_commands(&mut conclusion.next);
-        heading + &details.text() + &conclusion.fitted(screen)
+            (Some(file), false) => format!("{file} has everything"),
+            (None, true) => String::from("the replay has everything"),
+            (None, false) => String::from("the files of this run were not kept"),
+        };
+        Form { width, is_screen: false }.labelled("more", &text)
     }
 
-    fn hangs(&self) -> bool {
-        self.run.failure_cause().kind == CauseKind::Hang || self.run.verdict == RunVerdict::Timeout
+    /// Returns all lines below the heading, if nothing else about the run would help.
+    fn without_evidence(&self, width: usize) -> Option<String> {
+        let form = Form { width, is_screen: false };
+        let mut lines = form.labelled("what", &Statement::of(self.run)?.observed);
+        if self.run.open_task().is_some() {
+            return Some(lines.text() + &self.other_tests(form).text() + &self.hint(form).text());
+        }
+        self.run.has_departed().then(|| {
+            self.add_departure(&mut lines);
+            lines.text()
+        })
+    }
+
+    fn whole_text(&self, explanation: &Explanation, width: usize) -> String {
+        let form = Form { width, is_screen: false };
+        let mut origin = self.other_tests(form);
+        self.add_origin(&explanation.findings, &mut origin);
+        let mut text = origin.text();
+        if let Some(failed_at) = &self.run.failed_at {
+            text += &match &explanation.scene {
+                Some(scene) => scene.lines.text(),
+                None => form.preformatted(failed_at.servers.lines()).text(),
+            };
+            text += &form.labelled("seen by", &failed_at.thread).text();
+        }
+        let mut conclusion = self.conclusion(explanation, form);
+        self.add_commands(&mut conclusion, form);
+        text + &steps::listed(self.run, width) + &conclusion.whole()
+    }
+
+    /// Returns the file that has the whole report from now on, by its shortest name.
+    fn save(&self, text: &str, width: usize) -> Option<PathBuf> {
+        let kept = self.run.files.as_ref()?;
+        add_to_report(kept, &(self.heading(Colors::plain(), width, false) + text)).ok()?;
+        let latest = Artifacts::latest_in(kept.ancestors().nth(2)?).join(REPORT_FILE);
+        let is_linked = is_latest(kept) && latest.is_file();
+        Some(if is_linked { latest } else { kept.join(REPORT_FILE) })
     }
 
     /// Returns the line `FAIL  rejoin_2b  Test (2B): ...`, with the seed or `real threads` at its
-    /// end.
-    fn heading(&self, colors: Colors, width: usize) -> String {
+    /// end. On a screen, it takes one row.
+    fn heading(&self, colors: Colors, width: usize, is_screen: bool) -> String {
         let SelectedTest { part, test } = self.selected;
-        let (word, title) = (self.run.word(), part.full_title(test));
-        let line = format!("  {}  {title}", test.name);
+        let word = self.run.word();
+        let mut line = format!("  {}  {}", test.name, part.full_title(test));
+        if is_screen && word.len() + line.chars().count() > width {
+            line = format!("  {}", test.name);
+        }
         let which = match &self.run.simulated {
             Some(_) => format!("seed {}, simulated", self.run.seed),
             None => String::from("real threads"),
@@ -117,9 +157,14 @@ impl Failure<'_> {
         format!("{}{line}{which}\n", colors.word(self.run))
     }
 
-    fn add_other_tests(&self, lines: &mut Lines) {
-        if !self.also.is_empty() {
-            lines.add("also in", &self.also.join(", "));
+    fn other_tests(&self, form: Form) -> Lines {
+        const MAX_NAMED: usize = 3;
+        match self.also {
+            [] => Lines::new(form.width),
+            all if form.is_screen && all.len() > MAX_NAMED => {
+                form.labelled("also in", &counted(all.len(), "other test"))
+            }
+            all => form.labelled("also in", &all.join(", ")),
         }
     }
 
@@ -141,69 +186,57 @@ impl Failure<'_> {
         }
     }
 
-    fn conclusion(&self, explanation: &Explanation, width: usize) -> Conclusion {
-        let run = self.run;
-        let mut conclusion = Conclusion::new(width);
-        conclusion.what = run.what.as_ref().map(|_| run.in_full());
-        if let Some(failed_at) = &run.failed_at {
-            conclusion.evidence.add_preformatted(failed_at.shown_by.lines(), MAX_DETAIL_LINES);
-        } else {
-            let report = run.report.lines().filter(|line| !is_backtrace_line(line));
-            let is_new = |line: &&str| run.what.as_deref() != Some(line.trim());
-            conclusion.evidence.add_preformatted(report.filter(is_new), MAX_OUTPUT_LINES);
+    /// Returns the rows from `what` up to the commands.
+    fn conclusion(&self, explanation: &Explanation, form: Form) -> Conclusion {
+        let mut conclusion = Conclusion::default();
+        if let Some(Statement { observed, expected, earlier }) = Statement::of(self.run) {
+            // The message of a panic is the student's own text.
+            let is_screen = form.is_screen && !self.run.failure_cause().is_panic();
+            let mut what = Form { is_screen, ..form }.labelled("what", &observed);
+            what.truncate(if form.is_screen { MAX_WHAT_LINES } else { usize::MAX });
+            conclusion.add(Need::Always, &what);
+            if let Some(expected) = expected {
+                conclusion.add(Need::Deciding, &form.labelled("expected", &expected));
+            }
+            if let Some(earlier) = earlier {
+                conclusion.add(Need::Deciding, &form.labelled("earlier", &earlier));
+            }
         }
-        if let Some(lateness) = run.lateness {
-            conclusion.add_remark("late", &lateness.to_string());
+        // Only the author of a scenario knows its steps. A hunt lists them above its report.
+        if let Some(step) = steps::last_step(self.run)
+            && form.is_screen
+            && self.selected.test.scenario.is_some()
+        {
+            conclusion.add(Need::Helpful, &form.labelled("during", &step));
         }
-        conclusion.add_findings(&explanation.findings);
-        if explanation.is_interrupted {
-            conclusion.add_remark("note", "Ctrl-C has stopped the explanation; `again` gives it");
-        }
-        if let Some(call) = threads::open_calls(run) {
-            conclusion.next.add("call", &call);
-        }
-        let progress = explanation.findings.iter().find(|it| it.kind.is_about_progress());
-        conclusion.threads = threads::rows(run, progress);
-        conclusion.hangs = self.hangs();
-        // If the test has only waited, the line is that of its last question to a server.
-        let has_only_waited = progress.is_some() && !run.is_over_budget();
-        if !(conclusion.has_wrong_step() || has_only_waited) || run.failure_cause().is_panic() {
-            self.add_last_line(&mut conclusion.next);
-        }
+        Evidence { run: self.run, explanation, form }.add_to(&mut conclusion);
         conclusion
     }
 
-    /// Adds the last line of the student's code.
-    fn add_last_line(&self, lines: &mut Lines) {
-        let run = self.run;
-        // The test's watcher only asks for the state, so its line is not where a rule was broken.
-        let is_rule = run.failure_cause().kind == CauseKind::BrokenRule;
-        let failed_at = run.failed_at.as_ref().filter(|it| !(is_rule && it.thread == "watcher"));
-        if let Some(line) = failed_at.and_then(|it| it.your_line.as_ref()) {
-            lines.add("code", &format!("your code was last at {line}"));
-        }
-    }
-
     /// Adds the commands to try next.
-    fn add_commands(&self, lines: &mut Lines) {
+    fn add_commands(&self, conclusion: &mut Conclusion, form: Form) {
         let run = self.run;
         if let Some(RunRecord::Missing { reason }) = &run.record {
-            lines.add("record", &format!("none, because {reason}"));
+            let record = form.labelled("record", &format!("none, because {reason}"));
+            conclusion.add(Need::Helpful, &record);
         }
-        lines.command("again", &command_to_reproduce(self.selected, run));
-        run.seed_search.iter().for_each(|search| self.add_similar_seed(*search, lines));
+        conclusion
+            .add(Need::Always, &form.command("again", &command_to_reproduce(self.selected, run)));
+        if let Some(search) = run.seed_search {
+            let mut similar = Lines::new(form.width);
+            self.add_similar_seed(search, &mut similar);
+            conclusion.add(Need::Helpful, &similar);
+        }
         let has_story = run.failed_at.as_ref().is_some_and(|failed| failed.story.is_some());
         if let Some(kept) =
-            run.files.as_ref().filter(|kept| has_story || kept.join(file::NAME).exists())
+            run.files.as_ref().filter(|it| has_story || it.join(file::NAME).exists())
         {
-            let latest = canonical(&Artifacts::latest_in(&kept.with_file_name(".."))).ok();
-            match latest.is_some() && latest == canonical(kept).ok() {
-                true => lines.command("log", &format!("{MAKE} log")),
-                false => lines.command("log", &format!("{MAKE} log FILE={}", typed(kept))),
-            }
+            let file = (!is_latest(kept)).then(|| format!(" FILE={}", typed(kept)));
+            let command = format!("{MAKE} log{}", file.unwrap_or_default());
+            conclusion.add(Need::Never, &form.command("log", &command));
         }
         if run.verdict.is_failure() {
-            self.add_hint(lines);
+            conclusion.add(Need::Deciding, &self.hint(form));
         }
     }
 
@@ -220,7 +253,6 @@ impl Failure<'_> {
     }
 
     fn add_departure(&self, lines: &mut Lines) {
-        lines.add("what", &self.run.in_full());
         lines.add(
             "why",
             "the code differs from the recorded code by more than log lines, or it depends on \
@@ -232,9 +264,15 @@ impl Failure<'_> {
         lines.command("", &format!("{MAKE} test TEST={name} RUNS=20"));
     }
 
-    fn add_hint(&self, lines: &mut Lines) {
-        lines.command("hint", &format!("{MAKE} hint TEST={}", self.selected.test.name));
+    fn hint(&self, form: Form) -> Lines {
+        form.command("hint", &format!("{MAKE} hint TEST={}", self.selected.test.name))
     }
+}
+
+/// Whether commands show the run in this folder by default.
+fn is_latest(kept: &Path) -> bool {
+    let latest = canonical(&Artifacts::latest_in(&kept.with_file_name(".."))).ok();
+    latest.is_some() && latest == canonical(kept).ok()
 }
 
 fn add_picture(kept: &Path, failure: &Failure, findings: &[Finding], lines: &mut Lines) {

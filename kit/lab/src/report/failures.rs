@@ -1,20 +1,24 @@
 //! The reports of all failures of an invocation. If several tests fail for the same reason, one
-//! report names them all. The first failure is the one to fix, so its report is the full one, and
+//! report names them all. The first failure is the one to fix, so its report gets the screen, and
 //! comes last.
 
 use crate::report::color::Colors;
 use crate::report::failure::{Failure, Lines};
+use crate::report::one_run::observation;
 use crate::report::screen::Screen;
 use crate::run::results::{Results, TestResults, group_by_cause};
 use crate::select::SelectedTest;
-use crate::text::{counted, printable};
+use crate::text::counted;
 use course::Run;
 
 /// Besides the first kind of failure, this many kinds get a brief report. The others get one line.
 const MAX_BRIEF_REPORTS: usize = 2;
 
-/// A conclusion usually needs up to this many rows.
-const MIN_CONCLUSION_ROWS: usize = 19;
+/// The number of rows of a brief report.
+const BRIEF_ROWS: usize = 12;
+
+/// A report usually needs up to this many rows.
+const MIN_REPORT_ROWS: usize = 19;
 
 type Reported<'r> = (&'r SelectedTest<'r>, &'r Run);
 
@@ -30,25 +34,25 @@ pub fn first<'r>(tests: &'r [TestResults<'r>]) -> Option<&'r Run> {
 }
 
 /// Returns the reports, with the `summary` of the invocation and its `last` lines. The summary
-/// follows the reports, unless it would push their conclusion off the screen. The last lines are
-/// made last, so that their time includes the explanation.
+/// follows the reports, unless it would leave the last one too little of the screen.
 pub fn reports(
     results: &Results,
     colors: Colors,
     screen: Screen,
     summary: &str,
-    last: impl Fn() -> String,
+    last: &str,
 ) -> String {
     let kinds = kinds(&results.tests);
-    let Some((first, others)) = kinds.split_first() else { return summary.to_owned() + &last() };
+    let Some((first, others)) = kinds.split_first() else { return summary.to_owned() + last };
     let mut text = String::new();
     for (place, kind) in others.iter().enumerate().rev() {
         let ((selected, run), also) = (shown(kind), other_tests(kind));
         if place < MAX_BRIEF_REPORTS {
-            text += &Failure { selected, run, also: &also }.brief_report(colors, screen.width);
+            let brief = Screen { height: BRIEF_ROWS, ..screen };
+            text += &Failure { selected, run, also: &also }.screen(colors, brief);
         } else {
-            let (word, what) = (colors.word(run), run.in_brief());
-            text += &format!("{word}  {}  {}\n", selected.test.name, printable(&what));
+            let word = colors.word(run);
+            text += &format!("{word}  {}  {}\n", selected.test.name, observation(run));
         }
         if place <= MAX_BRIEF_REPORTS {
             text += "\n";
@@ -63,16 +67,14 @@ pub fn reports(
         );
     }
     let mut end = end.text() + "\n";
-    let screen = screen.above(&last());
-    if screen.above(&end).above(summary).height >= MIN_CONCLUSION_ROWS {
+    let screen = screen.above(last);
+    if screen.above(&end).above(summary).height >= MIN_REPORT_ROWS {
         end += summary;
     } else if !summary.is_empty() {
         text += &format!("{summary}\n");
     }
     let ((selected, run), also) = (shown(first), other_tests(first));
-    text + &Failure { selected, run, also: &also }.report(colors, screen.above(&end))
-        + &end
-        + &last()
+    text + &Failure { selected, run, also: &also }.screen(colors, screen.above(&end)) + &end + last
 }
 
 /// Returns the names of the tests that failed in this way, except the one that is reported.

@@ -5,8 +5,8 @@ use crate::report::color::Colors;
 use crate::report::failure::Lines;
 use crate::report::terminal;
 use crate::select::SelectedTest;
-use crate::text::{labelled, printable, short};
-use course::{PassedLine, Run, RunVerdict};
+use crate::text::{labelled, printable, printable_up_to, short, with_short_numbers};
+use course::{CauseId, PassedLine, Run, RunVerdict, Statement};
 use labos::files::with_slashes;
 use std::fmt::Write;
 use std::mem;
@@ -28,8 +28,7 @@ pub fn failure_line(selected: &SelectedTest, run: &Run, colors: Colors) -> Strin
         // Many tests reach the same task, and their report states it once.
         return format!("{verdict}  {name}\n");
     }
-    let what = run.in_brief();
-    let what = printable(&what);
+    let what = observation(run);
     // The output of a stopped test ends with a list of what each thread was waiting for.
     let file = if run.verdict == RunVerdict::Stopped { "output.txt" } else { "" };
     let files = run.files.as_deref().map(|directory| short(directory).join(file));
@@ -42,10 +41,24 @@ pub fn failure_line(selected: &SelectedTest, run: &Run, colors: Colors) -> Strin
     format!("{verdict}  {name}  {which}  {what}{files}\n")
 }
 
+/// Returns what a failed run has observed, in a few words. A claim alone would read as a fact, so
+/// the beginning of its evidence takes its place.
+pub fn observation(run: &Run) -> String {
+    const MAX_CHARS: usize = 80;
+    let cause = run.failure_cause();
+    let has_claim = CauseId::from_id(&cause.id).is_some_and(|id| id.claim() == cause.headline);
+    match Statement::of(run).filter(|_| has_claim) {
+        Some(statement) => printable_up_to(&statement.observed, MAX_CHARS).into_owned(),
+        None => printable(&run.in_brief()).into_owned(),
+    }
+}
+
 /// Says what has failed in a long run, whose report will take a while.
 pub fn replay_lines(run: &Run) -> String {
     let mut lines = Lines::new(terminal::width());
-    lines.add("what", &run.in_full());
+    if let Some(statement) = Statement::of(run) {
+        lines.add("what", &with_short_numbers(&statement.observed));
+    }
     lines.add("now", &format!("replaying seed {} for the report; Ctrl-C skips that", run.seed));
     lines.text()
 }

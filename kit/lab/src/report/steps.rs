@@ -5,7 +5,7 @@ use crate::run::results::{Results, TestResults};
 use crate::scenario_files;
 use crate::text::short;
 use course::{Playback, Run, RunVerdict, SortedSet};
-use scenario::AnyStep;
+use scenario::{AnyStep, Script, Step, with_servers};
 use std::fmt::Write;
 
 /// A report lists at most this many steps, which end near the failure.
@@ -15,21 +15,51 @@ fn playback(run: &Run) -> Option<&Playback> {
     run.simulated.as_ref()?.playback.as_ref()
 }
 
-/// Adds the numbered steps of a failed run, if it played a scenario and its files were kept.
-pub fn add_steps(run: &Run, lines: &mut Lines) {
-    let file = run.files.as_ref().map(|files| files.join(scenario::FILE_NAME));
-    let Some(file) = file.filter(|file| file.exists()) else { return };
-    let scenario = match scenario_files::read(&file) {
-        Ok(scenario) => scenario,
-        Err(problem) => {
-            return lines
-                .add("scenario", &format!("unreadable: {}:{problem}", scenario::FILE_NAME));
-        }
+/// Reads the scenario of a failed run, if it played one and its files were kept.
+fn script(run: &Run) -> Option<Result<Script, String>> {
+    let file = run.files.as_ref()?.join(scenario::FILE_NAME);
+    file.exists().then(|| scenario_files::read(&file).map_err(|problem| problem.to_string()))
+}
+
+/// Names the step in which a scenario has failed.
+pub fn last_step(run: &Run) -> Option<String> {
+    let Playback { last_step: number, roles, .. } = playback(run)?;
+    Some(match in_words(&script(run)?.ok()?, roles).get(number.checked_sub(1)?) {
+        Some(step) => format!("step {number}: {step}"),
+        None => String::from("the `settle` that follows the scenario's last step"),
+    })
+}
+
+/// Returns the steps, with servers in the place of letters. `roles` names those of the first group,
+/// so the letters stay when the scenario has turned to another one.
+fn in_words(scenario: &Script, roles: &str) -> Vec<String> {
+    let mut has_turned = false;
+    let text = |step: &AnyStep| {
+        has_turned |=
+            matches!(step, AnyStep::Step(Step::TurnToGroup { .. } | Step::TurnToControllers {}));
+        with_servers(&step.to_string(), if has_turned { "" } else { roles })
     };
+    scenario.steps.iter().map(text).collect()
+}
+
+/// Returns the numbered steps of a failed run. Like all other rows, they name servers, not roles.
+pub fn listed(run: &Run, width: usize) -> String {
+    let mut lines = Lines::new(width);
+    match script(run) {
+        Some(Ok(scenario)) => add_steps(run, &scenario, &mut lines),
+        Some(Err(problem)) => {
+            lines.add("scenario", &format!("unreadable: {}:{problem}", scenario::FILE_NAME));
+        }
+        None => {}
+    }
+    lines.text()
+}
+
+fn add_steps(run: &Run, scenario: &Script, lines: &mut Lines) {
     let played = playback(run).cloned().unwrap_or_default();
-    let mut steps: Vec<String> = scenario.steps.iter().map(ToString::to_string).collect();
+    let mut steps = in_words(scenario, &played.roles);
     if played.last_step > steps.len() {
-        steps.push(String::from("settle   # every scenario ends with this"));
+        steps.push(String::from("settle"));
     }
     let end = played.last_step.max(MAX_LISTED_STEPS).min(steps.len());
     let start = end.saturating_sub(MAX_LISTED_STEPS);
@@ -46,6 +76,7 @@ pub fn add_steps(run: &Run, lines: &mut Lines) {
     lines.add("scenario", &heading);
     for (step, number) in steps.iter().zip(1..).take(end).skip(start) {
         let remark = match number {
+            _ if number > scenario.steps.len() => "   # ends every scenario; the failure came here",
             _ if number == played.last_step => "   # the failure came here",
             _ if !played.steps_without_effect.contains(&number) => "",
             _ if scenario.steps.get(number - 1).is_some_and(AnyStep::waits_for_event) => {
@@ -82,4 +113,13 @@ fn never_effective_steps(test: &TestResults) -> Option<String> {
         )
     };
     (runs > 0).then(|| steps.into_iter().map(line).collect())
+}
+
+#[test]
+fn only_the_steps_for_the_first_group_name_servers() {
+    let text =
+        "raftlab scenario 1\npart 4B\nstart 3 servers\nisolate A\nturn to group 101\nisolate A";
+    let scenario: scenario::Scenario = text.parse().expect("a scenario");
+    let steps = in_words(&scenario.into(), "A is 100.2");
+    assert_eq!([&steps[1], &steps[3]], ["isolate 100.2", "isolate A"]);
 }

@@ -2,6 +2,7 @@
 
 use crate::exit::Exit;
 use crate::report::color::Colors;
+use crate::report::one_run::observation;
 use crate::report::table::with_thousands_separators;
 use crate::run::results::Results;
 use crate::select::SelectedTest;
@@ -68,10 +69,10 @@ pub fn progress(
 /// Describes the first failure of a kind in one line. The line does not name its files, because
 /// those of a shorter failure may replace them.
 pub fn new_failure_line(selected: &SelectedTest, run: &Run, colors: Colors) -> String {
-    let (word, name, what) = (colors.word(run), &selected.test.name, run.in_brief());
+    let (word, name, what) = (colors.word(run), &selected.test.name, observation(run));
     match run.open_task() {
         Some(_) => format!("{word}  {name}\n"),
-        None => format!("{word}  {name}  {}\n", printable(&what)),
+        None => format!("{word}  {name}  {what}\n"),
     }
 }
 

@@ -130,25 +130,27 @@ fn points_line(label: &str, score: &Score, is_stopped: bool) -> String {
     format!("{label}  {tests:>5} tests  {points:>14}\n")
 }
 
-/// Returns the last lines: the result in one word, the time and the memory. `invalid_files` is the
-/// number of scenario files that should have been played too.
-pub fn final_summary(
+/// Returns the result in one line. `invalid_files` is the number of scenario files that should have
+/// been played too.
+pub fn verdict_line(
     results: &Results,
-    cpu: Duration,
     interrupted_by: Option<i32>,
     invalid_files: usize,
     colors: Colors,
 ) -> String {
-    let mut text = if invalid_files > 0 && overall_verdict(results) == RunVerdict::Pass {
+    if invalid_files > 0 && overall_verdict(results) == RunVerdict::Pass {
         let passed = counted(results.tests.len(), "test");
         let files = counted(invalid_files, "scenario file");
-        format!("{}  {passed} passed, but {files} could not be played", colors.unfinished())
+        format!("{}  {passed} passed, but {files} could not be played\n", colors.unfinished())
     } else {
-        overall_line(results, interrupted_by, colors)
-    };
+        overall_line(results, interrupted_by, colors) + "\n"
+    }
+}
+
+/// Returns the time and the memory, in one line.
+pub fn costs_line(results: &Results, cpu: Duration) -> String {
     let wall = results.began.elapsed().as_secs_f64();
-    let cpu = cpu.as_secs_f64();
-    let _ = write!(text, "\n{wall:.1} s, {cpu:.1} s of CPU");
+    let mut text = format!("{wall:.1} s, {:.1} s of CPU", cpu.as_secs_f64());
     if let Some((test, peak)) = results.peak_memory() {
         let peak = peak.div_ceil(1024 * 1024);
         let _ = write!(text, ", largest test process {peak} MiB ({})", test.selected().test.name);
@@ -251,7 +253,7 @@ fn the_last_line_gives_the_time_and_names_the_largest_process() {
     for test in 0..4 {
         results.add(test, crate::sample::run(RunVerdict::Pass, 1, 3));
     }
-    let text = final_summary(&results, Duration::from_secs(7), None, 0, Colors::plain());
+    let text = costs_line(&results, Duration::from_secs(7));
     assert!(text.contains(" s, 7.0 s of CPU, largest test process 3 MiB ("), "{text}");
 }
 

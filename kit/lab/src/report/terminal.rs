@@ -11,11 +11,24 @@ use std::time::Duration;
 /// The width if the output is not a terminal.
 const DEFAULT_WIDTH: usize = 100;
 
+const FAILURE_COLUMNS: usize = 80;
+const FAILURE_ROWS: usize = 30;
+
 /// The number of characters per line of the standard output, from `COLUMNS` or the terminal.
 pub fn width() -> usize {
+    known_width().unwrap_or(DEFAULT_WIDTH)
+}
+
+fn known_width() -> Option<usize> {
     let asked = env::var("COLUMNS").ok().and_then(|width| width.parse().ok());
     let terminal = || size().map(|size| size.columns);
-    asked.or_else(terminal).filter(|width| *width > 0).unwrap_or(DEFAULT_WIDTH)
+    asked.or_else(terminal).filter(|width| *width > 0)
+}
+
+/// The screen for a failure and its summary. It is no higher in a large terminal, or in a file.
+pub fn screen_of_failure() -> Screen {
+    let usual = Screen::new(known_width().unwrap_or(FAILURE_COLUMNS), Some(FAILURE_ROWS));
+    Screen { height: usual.height.min(screen().height), ..usual }
 }
 
 /// The screen of the standard output. Its height comes from `LINES` or the terminal.

@@ -24,10 +24,8 @@ pub fn warning(events: &Path) -> Option<Lines> {
     );
     lines.add(&say!("warning", "警告"), &advice);
     lines.add(&say!("step", "这一步"), &seen(&finding, language));
-    for (label, rows) in details(&finding, language, 0) {
-        for (number, row) in rows.iter().enumerate() {
-            lines.add(if number == 0 { &label } else { "" }, row);
-        }
+    for (label, row) in details(&Vec::from_iter(&finding.details), language, 0) {
+        lines.add(&label, &row);
     }
     Some(lines)
 }

@@ -5,28 +5,36 @@ use crate::select::SelectedTest;
 use crate::text::typed;
 use course::{MAKE, Run, RunVerdict, TestRequest, edition};
 
+const REPLAY: &str = "replay";
+
 /// Returns the command that reproduces a run. It includes the simulation settings that the user
 /// set.
 pub fn command_to_reproduce(selected: &SelectedTest, run: &Run) -> String {
-    command_without_edition(selected, run) + &edition().setting()
+    let (target, settings) = target_and_settings(selected, run);
+    format!("{MAKE} {target} {settings}{}", edition().setting())
 }
 
-fn command_without_edition(selected: &SelectedTest, run: &Run) -> String {
+/// Whether the command that reproduces a run is a replay, which prints the whole report.
+pub fn is_replayed(selected: &SelectedTest, run: &Run) -> bool {
+    target_and_settings(selected, run).0 == REPLAY
+}
+
+fn target_and_settings(selected: &SelectedTest, run: &Run) -> (&'static str, String) {
     let (name, seed) = (&selected.test.name, run.seed);
     let settings = seed_settings();
     if let Some(files) = run.files.as_deref().filter(|_| run.needs_choices) {
-        return format!("{MAKE} replay RECORD={}", typed(&files.join(CHOICES_FILE)));
+        return (REPLAY, format!("RECORD={}", typed(&files.join(CHOICES_FILE))));
     }
     if let Some(record) = run.record_file() {
-        return format!("{MAKE} replay RECORD={}", typed(record));
+        return (REPLAY, format!("RECORD={}", typed(record)));
     }
     match (&run.simulated, run.verdict, run.after_seeds.filter(|_| run.needs_earlier_seeds)) {
-        (None, ..) => format!("{MAKE} test TEST={name} SEED={seed}"),
-        (.., Some(seeds)) => format!("{MAKE} replay TEST={name} SEEDS={seeds}{settings}"),
+        (None, ..) => ("test", format!("TEST={name} SEED={seed}")),
+        (.., Some(seeds)) => (REPLAY, format!("TEST={name} SEEDS={seeds}{settings}")),
         (_, RunVerdict::Differs, _) => {
-            format!("{MAKE} sim TEST={name} SEED={seed} CHECK=determinism{settings}")
+            ("sim", format!("TEST={name} SEED={seed} CHECK=determinism{settings}"))
         }
-        _ => format!("{MAKE} replay TEST={name} SEED={seed}{settings}"),
+        _ => (REPLAY, format!("TEST={name} SEED={seed}{settings}")),
     }
 }
 

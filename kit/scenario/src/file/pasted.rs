@@ -3,7 +3,8 @@
 //! ```text
 //!   scenario of part 2A, where A is S2, B is S0, C is S1
 //!         1  start 3 servers
-//!         2  settle   # every scenario ends with this
+//!         2  isolate S2
+//!         3  settle   # ends every scenario
 //!   what     ...
 //! ```
 
@@ -25,6 +26,44 @@ pub(super) fn version(lines: &[Line], heading: usize) -> u32 {
     let lines = lines[heading..].iter().take_while(|line| continues_heading(line));
     let text = lines.map(|line| line.text.as_str()).collect::<Vec<_>>().join(" ");
     if text.contains("version 2") { 2 } else { 1 }
+}
+
+/// Puts servers in the place of a step's letters. `cast` is a text such as `A is S2, B is S0`.
+#[doc(hidden)]
+#[must_use]
+pub fn with_servers(step: &str, cast: &str) -> String {
+    replaced(step, &pairs(cast))
+}
+
+/// Returns the lines of a report, with letters in the place of the servers that its heading names.
+pub(super) fn with_letters(lines: Vec<Line>, heading: usize) -> Vec<Line> {
+    let head = lines[heading..].iter().take_while(|line| line.numbered_words().0.is_none());
+    let head = head.map(|line| line.text.as_str()).collect::<Vec<_>>().join(" ");
+    let letters: Vec<(&str, &str)> = pairs(&head).into_iter().map(|it| (it.1, it.0)).collect();
+    let with_letters = |line: Line| match line.numbered_words().0 {
+        Some(_) => Line { text: replaced(&line.text, &letters), ..line },
+        None => line,
+    };
+    lines.into_iter().map(with_letters).collect()
+}
+
+/// Returns each letter of a cast with its server.
+fn pairs(cast: &str) -> Vec<(&str, &str)> {
+    let words: Vec<&str> = cast.split([' ', ',', ';']).filter(|word| !word.is_empty()).collect();
+    let is_letter = |word: &str| matches!(word.as_bytes(), [b'A'..=b'G']);
+    let triples = words.windows(3).filter(|it| is_letter(it[0]) && it[1] == "is");
+    triples.map(|it| (it[0], it[2])).collect()
+}
+
+fn replaced(step: &str, words: &[(&str, &str)]) -> String {
+    let replace = |piece: &str| {
+        let word = piece.trim_end_matches([' ', ',']);
+        match words.iter().find(|(old, _)| *old == word) {
+            Some((_, new)) => format!("{new}{}", &piece[word.len()..]),
+            None => piece.to_owned(),
+        }
+    };
+    step.split_inclusive([' ', ',']).map(replace).collect()
 }
 
 /// Returns the lines with the steps. The line at the index `heading` is the heading.

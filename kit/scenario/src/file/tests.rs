@@ -1,5 +1,6 @@
 //! Files as people write them: every text is either read, or refused with its line and the cause.
 
+use super::pasted::with_servers;
 use super::*;
 use crate::{Step, Trial};
 use proptest::prelude::*;
@@ -120,6 +121,21 @@ fn a_pasted_report_is_read_unless_steps_would_be_lost() {
         (format!("{GOOD}{REPORT}"), "3: this step is outside"),
     ] {
         assert!(error(&text).starts_with(begin), "{}", error(&text));
+    }
+}
+
+#[test]
+fn a_pasted_report_may_name_servers_in_the_place_of_letters() {
+    let steps = ["start 3 servers", "isolate A", "cut B from C", "give C 2 commands"];
+    let report = |cast: &str, named: &str| {
+        let lines = (1..).zip(steps).map(|(at, it)| format!("{at}  {}\n", with_servers(it, named)));
+        format!("scenario of part 2B, where {cast}\n{}FAIL  hunt_2b\n", String::from_iter(lines))
+    };
+    for cast in ["A is S2, B is S0, C is S1", "A is 100.1, B is C0,\n  C is G1.0"] {
+        let named = report(cast, &cast.replace('\n', ""));
+        assert!(!named.contains("isolate A"), "{named}");
+        assert_eq!(named.parse::<Scenario>(), report(cast, "").parse());
+        assert!(named.parse::<Scenario>().is_ok(), "{named}");
     }
 }
 

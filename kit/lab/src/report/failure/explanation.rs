@@ -1,7 +1,7 @@
 //! The parts of a report that come from the files of a run. Reading a long run takes seconds, so
 //! that is announced, and Ctrl-C does not wait for it.
 
-use super::{Lines, scene};
+use super::scene::{self, Scene};
 use crate::findings::{KeptRun, is_long};
 use crate::run::interrupt::was_interrupted;
 use course::Run;
@@ -17,7 +17,7 @@ const PATIENCE: Duration = Duration::from_millis(500);
 pub struct Explanation {
     pub findings: Vec<Finding>,
     /// `None` without events.
-    pub scene: Option<Lines>,
+    pub scene: Option<Scene>,
     pub is_interrupted: bool,
 }
 

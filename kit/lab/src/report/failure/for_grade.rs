@@ -1,12 +1,15 @@
 //! The report of a failure as a grade contains it: without the seed, the files and the commands,
 //! which belong to the grader's machine, and without the events, which list a test's steps.
 
+use super::lines::Form;
 use super::{Explanation, Failure};
-use crate::report::screen::Screen;
 use explain::Kind;
 
 /// No line is wrapped, so that the grader finds each seed and path in one piece.
 const WIDTH: usize = 4000;
+
+/// A solution may have any number of threads, and a panic any number of lines.
+const MAX_LINES: usize = 60;
 
 impl Failure<'_> {
     pub fn report_for_grade(&self) -> String {
@@ -18,6 +21,7 @@ impl Failure<'_> {
                 finding.details.clear();
             }
         }
-        self.conclusion(&explanation, WIDTH).fitted(Screen::new(WIDTH, None))
+        let report = self.conclusion(&explanation, Form { width: WIDTH, is_screen: false }).whole();
+        report.split_inclusive('\n').take(MAX_LINES).collect()
     }
 }

@@ -1,12 +1,63 @@
 //! The lines of a report: a column of labels, and wrapped text next to it.
 
-use crate::text::{padded, printable, printable_up_to, wrapped};
+use crate::text::{padded, printable, printable_up_to, with_short_numbers, wrapped};
 
 /// The width of the column of labels.
 pub(super) const LABEL_WIDTH: usize = 11;
 
 /// The maximum number of characters in a sentence.
 const MAX_SENTENCE_CHARS: usize = 900;
+
+/// How the rows of a report are written.
+#[derive(Debug, Clone, Copy)]
+pub struct Form {
+    pub width: usize,
+    /// A screen shows only the last digits of long numbers. The whole report shows all.
+    pub is_screen: bool,
+}
+
+impl Form {
+    pub fn labelled(self, label: &str, text: &str) -> Lines {
+        let mut lines = Lines::new(self.width);
+        lines.add(label, &self.shortened(text));
+        lines
+    }
+
+    pub fn command(self, label: &str, command: &str) -> Lines {
+        let mut lines = Lines::new(self.width);
+        lines.command(label, command);
+        lines
+    }
+
+    /// Returns a row of a list. Its further lines are indented, to tell them from the next row.
+    pub fn row(self, label: &str, text: &str) -> Lines {
+        let mut lines = Lines::new(self.width);
+        let first = padded(&format!("  {label}"), LABEL_WIDTH);
+        let text = self.shortened(text);
+        lines.wrap(
+            &printable_up_to(&text, MAX_SENTENCE_CHARS),
+            [first, padded("", LABEL_WIDTH + 2)],
+        );
+        lines
+    }
+
+    /// Returns lines that keep their layout.
+    pub fn preformatted<'l>(self, texts: impl Iterator<Item = &'l str>) -> Lines {
+        let mut lines = Lines::new(self.width);
+        for line in texts {
+            let line = self.shortened(&printable(line));
+            let text = line.trim_start();
+            // A line keeps its own indentation.
+            let indent = 4 + line.len() - text.len();
+            lines.wrap(text, [indent, indent + 4].map(|indent| " ".repeat(indent)));
+        }
+        lines
+    }
+
+    fn shortened(self, text: &str) -> String {
+        if self.is_screen { with_short_numbers(text) } else { text.to_owned() }
+    }
+}
 
 /// The lines of a report, wrapped as they are added.
 #[derive(Debug, Clone)]
@@ -29,15 +80,6 @@ impl Lines {
         self.lines.concat()
     }
 
-    pub(super) fn len(&self) -> usize {
-        self.lines.len()
-    }
-
-    pub(super) fn followed_by(mut self, other: Lines) -> Lines {
-        self.lines.extend(other.lines);
-        self
-    }
-
     /// Keeps only the first lines, and marks the cut.
     pub(super) fn truncate(&mut self, count: usize) {
         if self.lines.len() > count {
@@ -58,32 +100,6 @@ impl Lines {
     pub(super) fn add_after(&mut self, before: &str, text: &str) {
         let indents = [before, ""].map(|before| padded(before, LABEL_WIDTH));
         self.wrap(&printable_up_to(text, MAX_SENTENCE_CHARS), indents);
-    }
-
-    /// Adds lines that keep their layout. If they take more than `most` lines, the last line says
-    /// how many are left out.
-    pub(super) fn add_preformatted<'l>(
-        &mut self,
-        lines: impl Iterator<Item = &'l str>,
-        most: usize,
-    ) {
-        let mut left: Vec<&str> = lines.collect();
-        left.reverse();
-        let end = self.lines.len() + most;
-        while let Some(line) = left.pop() {
-            let before = self.lines.len();
-            let line = printable(line);
-            let text = line.trim_start();
-            // A line keeps its own indentation.
-            let indent = 4 + line.len() - text.len();
-            self.wrap(text, [indent, indent + 4].map(|indent| " ".repeat(indent)));
-            if self.lines.len() + usize::from(!left.is_empty()) > end {
-                self.lines.truncate(before);
-                let more = left.len() + 1;
-                self.lines.push(format!("    ... and {more} more lines in report.txt\n"));
-                return;
-            }
-        }
     }
 
     /// Adds wrapped text. `first` begins the first line, and `others` begins all other lines.

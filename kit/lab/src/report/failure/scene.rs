@@ -21,15 +21,29 @@ const EVENTS_OF_HANG: usize = 5;
 const RAFT_CHECKS: [CauseId; 3] =
     [CauseId::ElectionSafety, CauseId::MonotonicTerms, CauseId::Persistence];
 
+/// A screen shows at most this many of the events that have led to the failure.
+const DECIDING_EVENTS: usize = 6;
+
+const RECENT: Duration = Duration::from_secs(1);
+
+pub struct Scene {
+    /// The lines for the whole report.
+    pub lines: Lines,
+    /// Which servers are down or disconnected, if any is.
+    pub away: Option<String>,
+    /// The events that have led to the failure, in order. Each has its rank, its time and its text.
+    pub deciding: Vec<(usize, Duration, String)>,
+}
+
 /// Returns the scene, if the run has events. A story takes the place of the last events.
-pub fn describe(kept: &KeptRun, findings: &[Finding], width: usize) -> Option<Lines> {
+pub fn describe(kept: &KeptRun, findings: &[Finding], width: usize) -> Option<Scene> {
     let has_story = findings.iter().any(|finding| finding.kind == Kind::Story);
     let progress = findings.iter().filter(|finding| finding.kind.is_about_progress());
     let cited: Vec<u64> = progress.flat_map(|it| &it.details).filter_map(|row| row.event).collect();
     let trace = kept.trace.as_ref()?;
     let failed_at = kept.run.failed_at.as_ref()?;
-    let mut scene = Lines::new(width);
-    let lines = &mut scene;
+    let mut scene = Scene { lines: Lines::new(width), away: None, deciding: Vec::new() };
+    let lines = &mut scene.lines;
     let at = Duration::try_from_secs_f64(failed_at.seconds).unwrap_or_default();
     let cause = kept.run.failure_cause();
     let (explained, room) = match cause.kind {
@@ -51,7 +65,8 @@ pub fn describe(kept: &KeptRun, findings: &[Finding], width: usize) -> Option<Li
     }
     let missing = viewer::missing_events(trace, at).filter(|_| !kept.is_skimmed);
     add_list("missing", Vec::from_iter(missing), lines);
-    lines.add("so far", &availability_summary(&ending, &trace.header));
+    let away = absent_servers(&ending, &trace.header);
+    lines.add("so far", &availability_summary(&ending, &away));
     add_list("shards", shards(&ending.shards), lines);
     add_list("servers", servers(&ending, trace), lines);
     add_list("status", failed_at.leader_statuses.clone(), lines);
@@ -60,7 +75,20 @@ pub fn describe(kept: &KeptRun, findings: &[Finding], width: usize) -> Option<Li
     if left_out > 0 {
         lines.add("", &format!("the picture marks {left_out} more requests between the two times"));
     }
+    scene.away = (!away.is_empty()).then(|| away.join("; "));
+    scene.deciding = deciding_events(&ending);
+    // A rule names its evidence, however old. Other old events are routine.
+    scene.deciding.retain(|(_, own, _)| cause.kind == CauseKind::BrokenRule || *own + RECENT > at);
     Some(scene)
+}
+
+fn deciding_events(ending: &RunEnding) -> Vec<(usize, Duration, String)> {
+    let ranked = |event: &EventLine| {
+        let is_among = |count: &usize| ending.last(count + 1).contains(&event);
+        let rank = (0..DECIDING_EVENTS).find(is_among).filter(|_| event.led_to_failure)?;
+        Some((rank, event.at, event.text.clone()))
+    };
+    ending.last(DECIDING_EVENTS).into_iter().filter_map(ranked).collect()
 }
 
 /// Adds a line for each string. Only the first line has the label.
@@ -70,9 +98,8 @@ fn add_list(label: &str, texts: Vec<String>, lines: &mut Lines) {
     }
 }
 
-/// `4 of 5 servers up; S1 down since 2.533 s, S4 disconnected since 3.1 s; 12 calls lost`.
-fn availability_summary(ending: &RunEnding, header: &Header) -> String {
-    let up = ending.servers.iter().filter(|server| server.is_up).count();
+/// `S1 down since 2.533 s`, and `S3 S4 disconnected since 3.1 s`.
+fn absent_servers(ending: &RunEnding, header: &Header) -> Vec<String> {
     let mut away: Vec<(String, Vec<String>)> = Vec::new();
     for (number, (server, since)) in ending.servers.iter().zip(&ending.away_since).enumerate() {
         if let Some(since) = since {
@@ -81,8 +108,13 @@ fn availability_summary(ending: &RunEnding, header: &Header) -> String {
             add_to_group(&mut away, format!("{how} since {:.3} s", since.as_secs_f64()), name);
         }
     }
-    let away = away.iter().map(|(how, names)| format!("; {} {how}", names.join(" ")));
-    let away: String = away.collect();
+    away.iter().map(|(how, names)| format!("{} {how}", names.join(" "))).collect()
+}
+
+/// `4 of 5 servers up; S1 down since 2.533 s; the network lost 12 messages`.
+fn availability_summary(ending: &RunEnding, away: &[String]) -> String {
+    let up = ending.servers.iter().filter(|server| server.is_up).count();
+    let away: String = away.iter().map(|servers| format!("; {servers}")).collect();
     let lost = match ending.lost {
         None => String::new(),
         Some(0) => String::from("; the network lost no message"),
@@ -161,7 +193,7 @@ fn events(moments: &[&EventLine], lines: &mut Lines) {
         let time = format!("{:>8.4} {mark}", moment.at.as_secs_f64());
         let mut text = moment.text.clone();
         if let Some((since, times)) = moment.repeated {
-            text += &format!(" ({times} times since {:.4} s)", since.as_secs_f64());
+            text += &format!(" (the last of {times} since {:.4} s)", since.as_secs_f64());
         }
         lines.add_after(&time, &text);
     }

@@ -1,8 +1,8 @@
-//! What the last screen shows of each kind of failure.
+//! What the screen and the whole report show of each kind of failure.
 
 use super::*;
 use crate::sample;
-use course::{Cause, CauseId, FailedAt, Note, NoteId, ThreadRow, WaitingThreads};
+use course::{Cause, CauseId, CauseKind, FailedAt, Note, NoteId, RunVerdict, ThreadRow};
 use explain::{Finding, Kind, Place, sentence};
 
 fn appliers(count: usize) -> Vec<ThreadRow> {
@@ -14,7 +14,7 @@ fn failed(what: &str, shown_by: &str, rows: Vec<ThreadRow>) -> Run {
     let failed_at = FailedAt {
         shown_by: shown_by.to_owned(),
         servers: "  S0       leads term 4\n".repeat(500),
-        waiting: WaitingThreads { rows, remarks: Vec::new() },
+        waiting: course::WaitingThreads { rows, remarks: Vec::new() },
         thread: String::from("test"),
         your_line: Some(String::from("raft/src/lib.rs:455")),
         ..FailedAt::default()
@@ -23,28 +23,34 @@ fn failed(what: &str, shown_by: &str, rows: Vec<ThreadRow>) -> Run {
     Run { what, failed_at, ..sample::run(RunVerdict::Fail, 1, 3) }
 }
 
-fn report(run: &Run, screen: Screen) -> String {
+fn with_failure<T>(run: &Run, work: impl FnOnce(&Failure) -> T) -> T {
     let course = sample::course();
-    Failure { selected: &sample::all(&course)[0], run, also: &[] }.report(Colors::plain(), screen)
+    work(&Failure { selected: &sample::all(&course)[0], run, also: &[] })
 }
 
-/// Returns the lines of the report that are still visible.
-fn last_screen(run: &Run, screen: Screen) -> String {
-    let text = report(run, screen);
-    let mut starts = text.match_indices('\n').map(|(at, _)| &text[at + 1..]);
-    starts.find(|rest| screen.rows(rest) <= screen.height).expect("the end fits").to_owned()
+fn on_screen(run: &Run, screen: Screen) -> String {
+    with_failure(run, |failure| failure.screen(Colors::plain(), screen))
+}
+
+fn labels(text: &str) -> String {
+    let labelled = text.lines().filter(|line| line.starts_with("  ") && !line.starts_with("   "));
+    Vec::from_iter(labelled.map(|line| line[..LABEL_WIDTH].trim())).join(", ")
 }
 
 #[test]
-fn the_last_screen_shows_what_is_wrong_the_line_and_the_next_command() {
+fn any_failure_fits_the_screen_from_its_heading_to_its_commands() {
     let long = "word ".repeat(400);
     for what in ["lost entry 7", &long] {
         for (evidence, threads, notes) in [(0, 0, 0), (500, 0, 0), (2, 500, 1), (500, 500, 30)] {
-            let mut run = failed(what, &"  1.5 ms  get\n".repeat(evidence), appliers(threads));
+            let mut run =
+                failed(what, &"  \x1b[2J1.5 ms  get\n".repeat(evidence), appliers(threads));
             run.notes = vec![Note::new(NoteId::Other, "a long note ".repeat(15)); notes];
-            for (width, height) in [(80, 24), (80, 16), (60, 24), (40, 20), (132, 43)] {
-                let text = last_screen(&run, Screen::new(width, Some(height)));
-                for part in ["  what     ", "lib.rs:455", "  again    make ", "  hint     make "] {
+            for (width, height) in [(80, 30), (80, 16), (60, 24), (40, 20), (132, 30)] {
+                let screen = Screen::new(width, Some(height));
+                let text = on_screen(&run, screen);
+                assert!(screen.rows(&text) <= screen.height, "{width} by {height}:\n{text}");
+                assert!(text.starts_with("FAIL") && !text.contains('\x1b'), "{text}");
+                for part in ["  what  ", "lib.rs:455", "  again    make ", "  hint  ", "  more  "] {
                     assert!(text.contains(part), "{width} by {height} lacks {part}:\n{text}");
                 }
             }
@@ -53,7 +59,7 @@ fn the_last_screen_shows_what_is_wrong_the_line_and_the_next_command() {
 }
 
 #[test]
-fn the_first_threads_stay_on_the_screen() {
+fn the_first_threads_of_a_hang_stay_on_the_screen() {
     let holder = ThreadRow {
         name: String::from("S1/ticker"),
         doing: String::from("calls S2, in raft/src/lib.rs:7"),
@@ -62,73 +68,72 @@ fn the_first_threads_stay_on_the_screen() {
     };
     let mut run = failed("deadlock", "", [vec![holder], appliers(11)].concat());
     run.cause = Some(Cause::new(CauseKind::Hang, CauseId::Deadlock, "deadlock"));
-    let screen = Screen::new(80, Some(14));
-    let text = last_screen(&run, screen);
+    let text = on_screen(&run, Screen::new(80, Some(14)));
     assert!(text.contains("lib.rs:7\n        and holds the Mutex<State>\n"), "{text}");
-    assert_eq!(report(&run, screen).matches("S1/applier").count(), 11, "each row is printed once");
 }
 
 #[test]
-fn a_report_is_short_and_has_no_control_characters() {
-    let evidence = "    \x1b[2J1.5 ms  append\n".repeat(500);
-    let run = failed(&"deadlock ".repeat(40), &evidence, appliers(500));
-    let text = report(&run, Screen::new(100, None));
-    assert!(!text.contains('\x1b'));
-    assert!(text.contains("    ... and 4"), "the report does not count the missing lines: {text}");
-    assert!(text.lines().count() <= 50, "{text}");
+fn the_file_keeps_the_report_of_the_process_and_gets_everything_once() {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let kept = folder.path().join("test/seed-1");
+    std::fs::create_dir_all(&kept).expect("a folder");
+    std::fs::write(kept.join(REPORT_FILE), "its own report\n").expect("a file");
+    let what = format!("7128620591569072039 is {}lost", "very ".repeat(100));
+    let run = failed(&what, &"evidence\n".repeat(99), appliers(40));
+    let run = Run { printed_lines: 3, files: Some(kept.clone()), ..run };
+    let [_, text] = [(); 2].map(|()| on_screen(&run, Screen::new(80, Some(30))));
+    assert!(text.contains("..2039 is very") && !text.contains("seen by"), "{text}");
+    let file = std::fs::read_to_string(kept.join(REPORT_FILE)).expect("a file");
+    assert!(file.starts_with("its own report\n"), "{file}");
+    let parts = ["7128620591569072039", "lost", "seen by", "evidence", "S1/applier", "leads term"];
+    assert_eq!(parts.map(|part| file.matches(part).count()), [1, 1, 1, 99, 40, 500]);
+    assert!(file.split_whitespace().collect::<String>().contains("(output.txthas3printedlines)"));
 }
 
-/// Returns the conclusion of a run with a wrong step and a clue. The step changed this many values.
-fn with_wrong_step(what: &str, changes: u32, screen: Screen) -> String {
+/// Returns what a screen of this height shows of a failure with these findings.
+fn with_findings(findings: Vec<Finding>, height: usize) -> String {
+    let mut run = failed("one vote a term: S0 voted twice (5.2)", "", Vec::new());
+    run.cause = Some(Cause::new(CauseKind::BrokenRule, CauseId::OneVotePerTerm, ""));
+    let explanation = Explanation { findings, scene: None, is_interrupted: false };
+    let form = Form { width: 80, is_screen: true };
+    let conclusion = with_failure(&run, |failure| failure.conclusion(&explanation, form));
+    conclusion.fitted(Screen { width: 80, height })
+}
+
+fn wrong_step(code: &str) -> Finding {
     let text = |text: &str| sentence!("verbatim", text);
     let place = |line| Some(Place { file: String::from("raft/src/lib.rs"), line });
     let mut step = Finding::new(Kind::Wrong, "step", text("S1: matchIndex of S0 is 12"));
-    step.add_detail(text("handling"), text(&"S0's reply ".repeat(changes as usize)), None);
-    for change in 0..changes {
-        step.add_detail(text("changed"), text(&format!("next[{change}]: 9 -> 12")), place(change));
+    step.add_detail(sentence!("label-handling"), text("S0's reply"), None);
+    for change in 0..3 {
+        step.add_detail(sentence!("label-changed"), text("next: 9 -> 12"), place(change));
     }
-    step.add_detail(text("look at"), text("on_reply"), place(431));
-    let clue = Finding::new(Kind::Clue, "clue", text("1 of 3 had acknowledged entry 12"));
-    let mut conclusion = Conclusion::new(screen.width);
-    conclusion.what = Some(what.to_owned());
-    conclusion.add_findings(&[step, clue.with_mistakes(["majority-too-small"])]);
-    for label in ["again", "log", "hint"] {
-        conclusion.next.command(label, "make");
+    step.add_detail(sentence!("label-look-at"), sentence!("lines-guessed"), None);
+    for line in 431..434 {
+        step.add_detail(sentence!("label-look-at"), text(code), place(line));
     }
-    conclusion.fitted(screen)
+    step
 }
 
 #[test]
-fn a_wrong_step_comes_directly_after_what_and_replaces_the_guesses() {
-    let text = with_wrong_step("lost entry 7", 2, Screen::new(80, Some(24)));
-    let wanted = "  what     lost entry 7
-  wrong    S1: matchIndex of S0 is 12
-  handling S0's reply S0's reply
-  changed  next[0]: 9 -> 12  raft/src/lib.rs:0
-           next[1]: 9 -> 12  raft/src/lib.rs:1
-  look at  on_reply  raft/src/lib.rs:431
-  again    make
-";
-    assert!(text.starts_with(wanted), "{text}");
+fn a_screen_has_the_observation_the_expectation_the_evidence_and_the_lines_in_this_order() {
+    let clue = Finding::new(Kind::Clue, "clue", sentence!("verbatim", text = "1 of 3 had it"));
+    let text = with_findings(vec![wrong_step("on_reply"), clue], 25);
+    assert!(text.starts_with("  what     S0 voted twice\n  expected one vote a term (5.2)\n"));
+    assert_eq!(labels(&text), "what, expected, wrong, handling, changed, look at");
+    assert_eq!(text.matches("guess").count(), 1, "{text}");
 }
 
 #[test]
-fn the_last_screen_shows_each_label_of_a_long_wrong_step() {
-    let screen = Screen::new(80, Some(24));
-    let text = with_wrong_step(&"word ".repeat(400), 60, screen);
-    let end = &text[text.find("  what  ").expect("a line for what")..];
-    assert!(screen.rows(end) <= screen.height, "{end}");
-    for label in ["wrong", "handling", "changed", "look at", "again", "log", "hint"] {
-        assert!(end.contains(&format!("\n  {label} ")), "{label} is missing:\n{end}");
+fn a_line_of_code_is_shown_whole_or_not_at_all() {
+    let code = format!("let x = 1234567890123456789 {};", "+ word ".repeat(20));
+    for height in 0..25 {
+        let text = with_findings(vec![wrong_step(&code)], height);
+        let lines = text.matches("lib.rs:43").count();
+        assert_eq!(text.matches("word").count(), 20 * lines, "{text}");
+        assert_eq!(text.matches("1234567890123456789").count(), lines, "{text}");
+        assert!(lines > 0 || height < 12, "{text}");
     }
-    assert!(text.contains("next[59]"), "the whole step is above the screen:\n{text}");
-}
-
-#[test]
-fn a_long_wrong_step_leaves_what_whole() {
-    let text = with_wrong_step(&"word ".repeat(100), 60, Screen::new(80, Some(24)));
-    let end = &text[text.find("  what  ").expect("a line for what")..];
-    assert_eq!(end.matches("word").count(), 100, "{end}");
 }
 
 #[test]
@@ -136,20 +141,10 @@ fn a_story_keeps_its_most_important_rows_on_the_screen_in_their_order() {
     let mut story = Finding::new(Kind::Story, "story", sentence!("verbatim", text = "of a key"));
     for rank in [1, 4, 3, 2, 0] {
         let text = sentence!("verbatim", text = rank);
-        story.details.push(explain::Detail {
-            label: text.clone(),
-            text,
-            place: None,
-            rank,
-            event: None,
-        });
+        let label = text.clone();
+        story.details.push(explain::Detail { label, text, place: None, rank, event: None });
     }
-    let mut conclusion = Conclusion::new(80);
-    conclusion.what = Some(String::from("lost"));
-    conclusion.add_findings(&[story]);
-    let text = conclusion.fitted(Screen::new(80, Some(7)));
-    let labels: Vec<&str> = text.lines().filter_map(|it| it.split_whitespace().next()).collect();
-    assert_eq!(labels.join(" "), "story 1 4 3 2 0 what excerpt 1 2 0");
+    assert_eq!(labels(&with_findings(vec![story], 7)), "what, expected, story, 1, 2, 0, code");
 }
 
 #[test]
@@ -163,20 +158,7 @@ fn an_open_call_is_named_only_if_the_test_has_waited_for_one() {
     let mut run = failed("it waits", "", vec![call]);
     for (id, is_named) in [(CauseId::SubmitReturns, true), (CauseId::SubmitOwnAnswer, false)] {
         run.cause = Some(Cause::new(CauseKind::Check, id, ""));
-        let text = last_screen(&run, Screen::new(80, Some(24)));
+        let text = on_screen(&run, Screen::new(80, Some(24)));
         assert_eq!(text.contains("S2/submits (x4) is at rsm/src/lib.rs:7"), is_named, "{text}");
     }
-}
-
-#[test]
-fn printed_lines_are_counted_whatever_they_say() {
-    let folder = std::env::temp_dir().join(format!("printed-lines-{}", std::process::id()));
-    std::fs::create_dir_all(&folder).expect("a folder");
-    let output = format!("Test (2A) ...\n{}", "an RPC FAILED: no reply\n".repeat(3));
-    std::fs::write(folder.join("output.txt"), output).expect("a file");
-    let run =
-        Run { printed_lines: 3, files: Some(folder.clone()), ..failed("oops", "", Vec::new()) };
-    let text = report(&run, Screen::new(200, None));
-    std::fs::remove_dir_all(folder).expect("the folder is ours");
-    assert!(text.contains("(output.txt has 3 printed lines)"), "{text}");
 }

@@ -7,12 +7,15 @@ use explain::{Finding, Kind};
 /// Shorter names are padded to this width, so that the descriptions line up.
 const NAME_WIDTH: usize = 18;
 
+pub const MAY_BE_NORMAL: &str = "these are waiting, which may be normal or the cause:";
+
 /// The lines of one row, which must stay together.
 pub type Row = Vec<String>;
 
 /// Returns the rows, the most suspicious first. Idle threads matter only if all threads hang, or if
-/// Raft has not applied a committed entry: one of them may have missed a notification.
-pub fn rows(run: &Run, progress: Option<&Finding>) -> Vec<Row> {
+/// Raft has not applied a committed entry: one of them may have missed a notification. If there are
+/// `suspects`, only the threads of these servers matter.
+pub fn rows(run: &Run, progress: Option<&Finding>, suspects: &[String]) -> Vec<Row> {
     let Some(failed_at) = &run.failed_at else { return Vec::new() };
     let cause = run.failure_cause();
     if CauseId::from_id(&cause.id).is_some_and(is_wrong_result) {
@@ -32,8 +35,10 @@ pub fn rows(run: &Run, progress: Option<&Finding>) -> Vec<Row> {
     let stuck = call.filter(|_| cause.is(CauseId::SubmitReturns)).and_then(server_of);
     let may_matter =
         |row: &&ThreadRow| stuck.zip(server_of(row)).is_none_or(|(one, own)| one == own);
-    let shown: Vec<&ThreadRow> = shown.filter(may_matter).collect();
-    if shown.is_empty() && progress.is_some() {
+    let is_suspect =
+        |row: &&ThreadRow| suspects.is_empty() || suspects.iter().any(|it| row.is_of_server(it));
+    let shown: Vec<&ThreadRow> = shown.filter(may_matter).filter(is_suspect).collect();
+    if shown.is_empty() && (progress.is_some() || !suspects.is_empty()) {
         return Vec::new();
     }
     let rows = shown.chunk_by(|one, next| are_alike(one, next)).map(lines);
@@ -57,18 +62,20 @@ fn may_hold_up(row: &ThreadRow, progress: &Finding) -> bool {
     progress.kind == Kind::Stuck && is_concerned && !is_idle
 }
 
-/// If the test has waited in vain for a call, says where its open calls are.
-pub fn open_calls(run: &Run) -> Option<String> {
+/// If the test has waited in vain for a call, says where its open calls are, and whether they
+/// are all at one line.
+pub fn open_calls(run: &Run) -> Option<(String, bool)> {
     CauseId::from_id(&run.failure_cause().id).filter(|id| id.is_of_open_call())?;
     let calls = run.failed_at.as_ref()?.waiting.rows.iter().filter(|row| row.is_call);
     if let [ThreadRow { name, place, details, .. }] = calls.clone().collect::<Vec<_>>()[..] {
         let callers = details.first().map(|callers| format!(", {callers}")).unwrap_or_default();
-        return Some(format!("{name} is at {}{callers}", place.as_ref()?));
+        return Some((format!("{name} is at {}{callers}", place.as_ref()?), true));
     }
     // Nothing says which of these threads is that of the stuck client.
     let places: SortedSet<&str> = calls.filter_map(|row| row.place.as_deref()).collect();
-    let places = Vec::from_iter(places).join(", ");
-    (!places.is_empty()).then(|| format!("the open calls are at {places}"))
+    let places = Vec::from_iter(places);
+    let text = format!("the open calls are at {}", places.join(", "));
+    (!places.is_empty()).then_some((text, places.len() == 1))
 }
 
 /// Returns the server of a row's threads, if they have just one.
@@ -117,6 +124,7 @@ mod tests {
                 ..Run::default()
             },
             None,
+            &[],
         )
     }
 
