@@ -22,9 +22,9 @@ use std::process::Stdio;
 
 const FOLDER: &str = "checks/zoo/screens";
 const COLUMNS: usize = 80;
-const ROWS: usize = 24;
+const ROWS: usize = 30;
 
-const SETTINGS: [&str; 5] = ["OPTIMIZED=0", "JOBS=1", "LC_ALL=C", "NO_COLOR=1", "RUST_BACKTRACE=0"];
+const SETTINGS: [&str; 4] = ["OPTIMIZED=0", "JOBS=1", "NO_COLOR=1", "RUST_BACKTRACE=0"];
 
 /// A row of `bugs.toml`, without the answer.
 #[derive(Deserialize)]
@@ -128,7 +128,7 @@ fn simulate(tree: &WorkTree, bug: &Bug, switch: &str, file: &Path) -> Result<boo
     let mut make = tree.command("make");
     make.arg("sim").arg(format!("TEST={}", bug.test)).arg(format!("SEED={}", bug.seed));
     make.args(SETTINGS).arg(format!("COLUMNS={COLUMNS}")).arg(format!("LINES={ROWS}"));
-    make.env("ZOO_SWITCHES", format!("{switch}{view}"));
+    make.env("LC_ALL", "C").env("ZOO_SWITCHES", format!("{switch}{view}"));
     make.stdin(Stdio::null()).stdout(output).stderr(errors);
     Ok(make.status().map_err(cannot_start(&make))?.success())
 }
