@@ -27,12 +27,13 @@ const SEED_BATCHES: [&[&str]; 3] = [
 ];
 
 /// The cases of the sweep, each with its command.
-const CASES: [(&str, &[&str]); 7] = [
+const CASES: [(&str, &[&str]); 8] = [
     (
         "real-threads",
         &["test", "TEST=2 one_partition_4b paused_move_5a lost_claim_5c", "OPTIMIZED=0"],
     ),
     ("bugs", &["zoo", "NAMES=2 4B 5", "SEEDS=2"]),
+    ("shard-reports", &["zoo-explain", "NAMES=5"]),
     ("variations", &["zoo-correct", "NAMES=parallel-moves queries-always"]),
     ("handouts", &["check-course"]),
     ("hunts", &["sim", "TEST=hunt-2 hunt-4 hunt-5", "SEEDS=5000"]),

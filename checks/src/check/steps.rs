@@ -112,6 +112,7 @@ pub const STEPS: &[Step] = &[
     sweep("edition-grading", Grading, editions::check_grading).each(|_| words("optimized")),
     sweep("upgrade", Handout, upgrades::upgrade_handouts).each(upgrades::all_releases),
     sweep("tree-layouts", Handout, tree_layouts::check_all_layouts),
+    sweep("shard-reports", Handout, samples::check_reports_on_shards),
     sweep("several", Handout, samples::check_several),
     sweep("editor", Alone, test_programs::run_editor_tests),
     sweep("no-data-limit", Alone, platforms::test_without_data_limit),

@@ -4,6 +4,7 @@
 
 mod corpus;
 mod guilt;
+mod owners;
 mod page;
 pub mod right_step;
 mod score;
@@ -16,6 +17,7 @@ use super::run::{Specimen, ZooRunner, kept};
 use crate::cli::Arguments;
 use crate::problem::Problem;
 use checks::tree::{about, root};
+use owners::Comparison;
 use page::Row;
 use score::Score;
 use staff::zoo::patch::Kind;
@@ -30,15 +32,18 @@ pub fn explain(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Prob
     specimens.retain(|specimen| !is_of_zoo || specimen.is_on_first_base());
     let corpus = kept().join(if is_of_zoo { "explain" } else { "explain-outside" });
     let mut rows = Vec::new();
+    let mut compared = Comparison::default();
     for specimen in specimens {
         let folder = corpus.join(specimen.file_name()).with_extension("");
-        let score = examine(runner, &specimen, &folder, arguments.kept);
+        let score = examine(runner, &specimen, &folder, arguments.kept, &mut compared);
         let score = score.map_err(|problem| problem.at(&specimen.to_string()))?;
         let row = Row { specimen, score };
         println!("{}", row.line());
         rows.push(row);
     }
     println!("\n{}", page::summary(&rows));
+    println!("{} sentences about shards were compared with their runs", compared.checked);
+    Problem::of(&compared.false_sentences)?;
     if is_of_zoo && arguments.names.is_empty() {
         let text = page::page(&rows);
         let path = course::edition().own(PAGE);
@@ -53,15 +58,25 @@ pub fn explain(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Prob
     ))
 }
 
-/// Returns the score of a bug, or `None` if no test has failed.
+/// Returns the score of a bug, or `None` if no test has failed. Also compares the sentences about
+/// shards with the run.
 fn examine(
     runner: &ZooRunner,
     specimen: &Specimen,
     folder: &Path,
     accepts_outdated: bool,
+    compared: &mut Comparison,
 ) -> Result<Option<Score>, Problem> {
     let bug = corpus::kept_or_found(runner, specimen, folder, accepts_outdated)?;
     let Some(failure) = &bug.failure else { return Ok(None) };
     let explanation = explanation_of(folder, &failure.test)?;
+    let events = folder.join(RUN_FOLDER).join(trace::file::NAME);
+    if specimen.patch.crates.iter().any(|name| name.starts_with("shardkv")) && events.exists() {
+        let trace = trace::file::read_annotated(&events).map_err(about(&events))?;
+        let Comparison { checked, false_sentences } = owners::compare(&explanation.json, &trace);
+        compared.checked += checked;
+        let problem = |sentence| format!("{specimen}: the run contradicts {sentence}");
+        compared.false_sentences.extend(false_sentences.into_iter().map(problem));
+    }
     Ok(Some(Score::of(explanation, specimen.patch, &bug.guilt, folder)))
 }

@@ -22,6 +22,9 @@ const LOOK_AT: &str = "label-look-at";
 pub struct Explanation {
     findings: Vec<Finding>,
     hint_mistakes: Vec<String>,
+    /// The findings, with all their sentences.
+    #[serde(skip)]
+    pub(super) json: serde_json::Value,
 }
 
 #[derive(Debug, Deserialize)]
@@ -82,10 +85,13 @@ pub fn explanation_of(folder: &Path, test: &str) -> Result<Explanation, String> 
     lab.args(["run", "--quiet", "--package=lab", "--", "explain", "--json", "--test", test]);
     lab.arg("--sources").arg(folder.join(SOURCES_FOLDER)).arg(folder.join(RUN_FOLDER));
     let output = build::output(lab.current_dir(root()))?;
-    serde_json::from_slice(&output.stdout).map_err(|error| {
+    let unreadable = |error| {
         let said = String::from_utf8_lossy(&output.stderr);
         format!("cannot read the output of lab explain: {error}\n{}", said.trim_end())
-    })
+    };
+    let all: serde_json::Value = serde_json::from_slice(&output.stdout).map_err(unreadable)?;
+    let json = all["findings"].clone();
+    Ok(Explanation { json, ..serde_json::from_value(all).map_err(unreadable)? })
 }
 
 impl Explanation {
@@ -96,7 +102,7 @@ impl Explanation {
 
 impl Score {
     pub fn of(explanation: Explanation, bug: &Patch, guilt: &[Guilt], folder: &Path) -> Score {
-        let Explanation { findings, hint_mistakes } = explanation;
+        let Explanation { findings, hint_mistakes, .. } = explanation;
         let mistake = bug.mistake.as_deref();
         let is_in_raft = bug.crates.iter().eq(["raft"]);
         Score {
