@@ -30,7 +30,7 @@ body:
     id: failure
     attributes:
       label: What the kit says
-      description: From the line FAIL on. Attach report.txt and log.txt of the folder that it names.
+      description: From the line FAIL on. Attach report.txt and log.txt from target/lab/latest.
       render: text
     validations:
       required: true
