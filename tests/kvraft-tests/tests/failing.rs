@@ -30,8 +30,8 @@ fn a_client_that_reads_something_else_ends_the_test_at_once() {
         let first = failure.message.lines().next().unwrap_or_default();
         assert_eq!(
             first,
-            "a client reads what was written last: client 7 read key \"k\": expected \"other\", \
-             got \"one\""
+            "a client reads what was written last: client 7 read key \"k\": got \"one\", \
+             expected \"other\""
         );
         let servers = failure.message.lines().filter(|line| line.contains(" bytes of Raft state"));
         assert_eq!(servers.count(), 3, "{failure}");
