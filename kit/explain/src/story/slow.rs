@@ -24,7 +24,7 @@ pub(super) fn is_progressing(timeline: &Timeline<'_>, cause: CauseId) -> bool {
     }
     let recent = recent(timeline);
     let Some(longest) = recent.last() else { return false };
-    // An operation that has waited through a fault is no measure for the others.
+    // An operation that has waited through a fault is not typical of the others.
     let patience = (2 * duration(longest)).min(10 * duration(recent[recent.len() / 2]) + LONG_WAIT);
     let is_fresh = |event: &Event| event.at + patience > timeline.end();
     let mut pending = timeline.pending().into_iter().map(|own| timeline.operations[own].called);

@@ -25,7 +25,7 @@ fn known_width() -> Option<usize> {
     asked.or_else(terminal).filter(|width| *width > 0)
 }
 
-/// The screen for a failure and its summary. It is no higher in a large terminal, or in a file.
+/// The screen for a failure and its summary. A large terminal or a file gets no more rows.
 pub fn screen_of_failure() -> Screen {
     let usual = Screen::new(known_width().unwrap_or(FAILURE_COLUMNS), Some(FAILURE_ROWS));
     Screen { height: usual.height.min(screen().height), ..usual }
