@@ -18,7 +18,7 @@ use crate::recovery::{Recovered, recover};
 use crate::sector::{FORMAT, SECTOR_BYTES, TITLE, seal};
 use std::path::PathBuf;
 
-const JOURNAL_FILE: &str = "journal";
+pub(crate) const JOURNAL_FILE: &str = "journal";
 /// The name of the replacement file until it is complete.
 const REPLACEMENT_FILE: &str = "journal.next";
 

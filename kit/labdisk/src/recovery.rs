@@ -100,7 +100,7 @@ fn is_torn(
     Ok(is_torn)
 }
 
-fn read_title(path: &Path, sectors: &[[u8; SECTOR_BYTES]]) -> Result<String, OpenError> {
+pub(crate) fn read_title(path: &Path, sectors: &[[u8; SECTOR_BYTES]]) -> Result<String, OpenError> {
     let title = sectors.first().and_then(|sector| unseal(0, 0, sector));
     let title = title.ok_or_else(|| damaged_sector_error(path, 0, MISMATCH))?;
     let mut lines = str::from_utf8(title).unwrap_or_default().lines();

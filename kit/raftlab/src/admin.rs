@@ -1,7 +1,7 @@
 //! Requests from a cluster's operator to its servers.
 
-use kvraft::ServerId;
 use labrpc::Rpc;
+use raft::ServerId;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -14,7 +14,7 @@ pub struct Status {
     pub snapshot_bytes: usize,
     /// Whether the operator has disconnected the server from the others.
     pub cut: bool,
-    /// The members as this server knows them. Empty if it has not joined, or without part 5A.
+    /// The members as this server knows them. Empty if it has not joined, or cannot change them.
     #[serde(with = "numbers")]
     pub members: BTreeSet<ServerId>,
 }

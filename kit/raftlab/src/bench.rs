@@ -4,8 +4,9 @@
 mod etcd;
 
 use crate::client::ClusterClient;
-use crate::local_cluster::LocalCluster;
+use crate::local_cluster::{LocalCluster, setting_for};
 use crate::program::MAX_WRITE_BYTES;
+use crate::service::{self, Service};
 use labrt::channel::unbounded;
 use labrt::rand::random_range;
 use labrt::thread;
@@ -24,10 +25,11 @@ pub struct Load {
     pub value_bytes: usize,
 }
 
-const KEY_COUNT: u32 = 10_000;
+const KEY_COUNT: usize = 10_000;
 
-/// The most clients of a measurement. Each has its own thread.
-const MAX_CLIENTS: usize = 10_000;
+/// The most clients of a measurement. Each has its own thread, and its own keys, because puts with
+/// versions would refuse each other.
+const MAX_CLIENTS: usize = KEY_COUNT;
 
 impl Load {
     /// Checks that this load can be measured.
@@ -57,14 +59,16 @@ impl Load {
 pub fn measure(servers: &ClusterClient, load: Load) -> String {
     let began = Instant::now();
     let (sender, took) = unbounded();
-    for _ in 0..load.clients {
+    let keys_per_client = KEY_COUNT / load.clients;
+    for client in 0..load.clients {
         let (mut clerk, sender) = (servers.clerk(), sender.clone());
         thread::spawn(move || {
             let value = "x".repeat(load.value_bytes);
             let mut took = Vec::new();
             while began.elapsed() < load.duration {
+                let key = client * keys_per_client + random_range(0..keys_per_client);
                 let called = Instant::now();
-                clerk.put(&format!("key-{}", random_range(0..KEY_COUNT)), &value);
+                clerk.put(&format!("key-{key}"), &value);
                 took.push(called.elapsed());
             }
             let _ = sender.send(took);
@@ -96,20 +100,23 @@ const RESTART_LOG_SIZE: (usize, usize) = (100, 500_000);
 ///
 /// # Errors
 /// If the clusters cannot be started.
-pub fn run(data: &Path, servers: usize) -> Result<(), String> {
-    println!("{servers} servers on this machine, 100-byte values");
+pub fn run(data: &Path, servers: usize, service: &dyn Service) -> Result<(), String> {
+    let clusters = Clusters { data, servers, service };
+    if service::ALL.len() > 1 {
+        compare_services(clusters)?;
+    }
+    println!("{servers} servers of {} on this machine, 100-byte values", service.name());
     for (settings, what) in
         [("", "each save is synced to disk"), ("sync = false\n", "saves are not synced")]
     {
         println!("{what}:");
-        let (_cluster, clients) = start_new_cluster(data, servers, settings)?;
         for count in CLIENT_COUNTS {
-            let load = Load { clients: count, duration: Duration::from_secs(8), value_bytes: 100 };
-            println!("  {count:2} clients: {}", measure(&clients, load));
+            let (_cluster, clients) = clusters.start(settings)?;
+            println!("  {count:2} clients: {}", measure(&clients, usual_load(count)));
         }
     }
-    compare_with_etcd(data, servers)?;
-    let (mut cluster, clients) = start_new_cluster(data, servers, "max_log_bytes = 1000000000\n")?;
+    compare_with_etcd(clusters)?;
+    let (mut cluster, clients) = clusters.start("max_log_bytes = 1000000000\n")?;
     let times = (0..FAILOVER_COUNT).map(|_| measure_failover(&mut cluster, &clients));
     let mut times = times.collect::<Result<Vec<f64>, String>>()?;
     times.sort_by(f64::total_cmp);
@@ -124,35 +131,56 @@ pub fn run(data: &Path, servers: usize) -> Result<(), String> {
     let place = (0..servers).find(|place| leader != Some(*place)).unwrap_or_default();
     cluster.kill(place);
     let began = Instant::now();
-    restart(&mut cluster, &clients, place)?;
+    cluster.start_and_wait(place)?;
     let seconds = began.elapsed().as_secs_f64();
     println!("a restarted server with a {megabytes} MB log answers after {seconds:.2} s");
     Ok(())
 }
 
 /// Compares the cluster with etcd, under the load of etcd's own benchmark.
-fn compare_with_etcd(data: &Path, servers: usize) -> Result<(), String> {
-    let (cluster, clients) = start_new_cluster(data, servers, "")?;
+fn compare_with_etcd(clusters: Clusters) -> Result<(), String> {
+    let (cluster, clients) = clusters.start("")?;
     let load = Load { clients: 500, duration: Duration::from_secs(20), value_bytes: 1024 };
     println!("500 clients, 1,024-byte values, synced: {}", measure(&clients, load));
     drop(cluster);
-    match etcd::measure(data, servers) {
+    match etcd::measure(clusters.data, clusters.servers) {
         Ok(writes) => println!("etcd, with at most 8000 a second: {writes:.0} writes per second"),
         Err(reason) => println!("etcd: not measured: {reason}"),
     }
     Ok(())
 }
 
-fn start_new_cluster(
-    data: &Path,
+/// Measures the services of a clone in turns, so that the machine treats them alike.
+fn compare_services(clusters: Clusters) -> Result<(), String> {
+    println!("the services in turns, 50 clients, synced:");
+    for service in service::ALL.repeat(3) {
+        let (_cluster, clients) = Clusters { service, ..clusters }.start("")?;
+        println!("  {:8} {}", service.name(), measure(&clients, usual_load(50)));
+    }
+    Ok(())
+}
+
+fn usual_load(clients: usize) -> Load {
+    Load { clients, duration: Duration::from_secs(8), value_bytes: 100 }
+}
+
+/// What the measured clusters have in common.
+#[derive(Clone, Copy)]
+struct Clusters<'c> {
+    data: &'c Path,
     servers: usize,
-    settings: &str,
-) -> Result<(LocalCluster, ClusterClient), String> {
-    // The directory may not exist.
-    let _ = fs::remove_dir_all(data);
-    let mut cluster = LocalCluster::open(data, servers, settings)?;
-    let clients = cluster.start_all()?;
-    Ok((cluster, clients))
+    service: &'c dyn Service,
+}
+
+impl Clusters<'_> {
+    fn start(self, settings: &str) -> Result<(LocalCluster, ClusterClient), String> {
+        // The directory may not exist.
+        let _ = fs::remove_dir_all(self.data);
+        let settings = setting_for(self.service) + settings;
+        let mut cluster = LocalCluster::open(self.data, self.servers, &settings)?;
+        let clients = cluster.start_all()?;
+        Ok((cluster, clients))
+    }
 }
 
 /// Kills the leader and starts it again. Returns how many seconds the next write took.
@@ -164,19 +192,6 @@ fn measure_failover(cluster: &mut LocalCluster, clients: &ClusterClient) -> Resu
     let killed = Instant::now();
     clerk.put("k", "after");
     let took = killed.elapsed().as_secs_f64();
-    restart(cluster, clients, leader)?;
+    cluster.start_and_wait(leader)?;
     Ok(took)
-}
-
-/// Starts a server and waits until it answers. Fails if it cannot start or ends by itself.
-fn restart(
-    cluster: &mut LocalCluster,
-    clients: &ClusterClient,
-    place: usize,
-) -> Result<(), String> {
-    cluster.start(place).map_err(|error| format!("cannot start a server: {error}"))?;
-    while clients.statuses()[place].is_none() {
-        cluster.unexpected_exit().map_or(Ok(()), Err)?;
-    }
-    Ok(())
 }

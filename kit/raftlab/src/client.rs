@@ -1,10 +1,11 @@
 //! A client's connections to the servers of a cluster.
 
 use crate::admin::{Admin, Status, Statuses};
+use crate::clerk::Clerk;
 use crate::config::Config;
 use crate::interceptor::intercept;
-use crate::program::MAX_WRITE_BYTES;
-use kvraft::Clerk;
+use crate::request::{Outcome, Request};
+use crate::service::Service;
 use labrpc::{ClientEnd, tcp};
 use labrt::sync::Mutex;
 use labrt::thread;
@@ -19,6 +20,7 @@ const STATUS_TIMEOUT: Duration = Duration::from_secs(1);
 #[derive(Clone)]
 pub struct ClusterClient {
     pub(crate) ends: Vec<ClientEnd>,
+    service: &'static dyn Service,
 }
 
 impl ClusterClient {
@@ -30,13 +32,34 @@ impl ClusterClient {
         let name = format!("client {:016x}", labrt::rand::entropy());
         let me = config.identity(name)?;
         let ends = config.servers.iter().map(|to| tcp::end(&to.address, &me, to.name()));
-        Ok(ClusterClient { ends: ends.collect() })
+        Ok(ClusterClient { ends: ends.collect(), service: config.service() })
     }
 
     /// Returns a student's clerk, which acts as one client.
     #[must_use]
     pub fn clerk(&self) -> Clerk {
-        Clerk::new(self.ends.clone())
+        Clerk::new(self.service, self.ends.clone())
+    }
+
+    #[must_use]
+    pub fn service(&self) -> &'static dyn Service {
+        self.service
+    }
+
+    /// Executes a user's request with a new clerk, and waits for the outcome.
+    #[must_use]
+    pub fn execute(&self, request: &Request) -> Outcome {
+        let has_versions = self.service.has_versions();
+        if !has_versions && !request.is_write() {
+            let value = self.get(request.key());
+            return value.map_or(Outcome::NoKey, |value| Outcome::Value { value, version: None });
+        }
+        let mut clerk = self.clerk();
+        if has_versions && request.is_write() {
+            // This finds the leader. After a follower's reply, every refusal would be a `Maybe`.
+            clerk.get(request.key());
+        }
+        clerk.execute(request)
     }
 
     /// Returns the value of the key, or `None` if the key was never written.
@@ -54,7 +77,7 @@ impl ClusterClient {
                 Some(answer)
             })
         });
-        let mut clerk = Clerk::new(ends.collect());
+        let mut clerk = Clerk::new(self.service, ends.collect());
         let value = clerk.get(key);
         if value.is_empty() {
             let reply = last.lock().clone();
@@ -66,24 +89,9 @@ impl ClusterClient {
         Some(value)
     }
 
-    /// Returns a function that puts or appends the value, and waits for the answer.
-    ///
-    /// # Errors
-    /// If the key and the value are too long for a clerk.
-    pub fn prepare_write(
-        &self,
-        is_append: bool,
-        key: &str,
-        value: &str,
-    ) -> Result<impl FnOnce() + Send + use<>, String> {
-        let bytes = key.len() + value.len();
-        if bytes > MAX_WRITE_BYTES {
-            return Err(format!(
-                "key and value have {bytes} bytes: the limit is {MAX_WRITE_BYTES}"
-            ));
-        }
-        let (mut clerk, key, value) = (self.clerk(), key.to_owned(), value.to_owned());
-        Ok(move || if is_append { clerk.append(&key, &value) } else { clerk.put(&key, &value) })
+    /// Returns the status of a server, or `None` if it does not answer.
+    pub(crate) fn status(&self, place: usize) -> Option<Status> {
+        self.ends[place].call_within(&Admin::Status, STATUS_TIMEOUT).flatten()
     }
 
     /// Returns the status of each server, or `None` for a server that does not answer.

@@ -5,6 +5,7 @@ use lexopt::{Error, Parser};
 use std::ffi::OsString;
 use std::fmt::Display;
 use std::process::exit;
+use std::time::Duration;
 
 /// How an option changes the arguments `A`.
 pub enum Setter<A> {
@@ -71,4 +72,20 @@ impl<A> CommandLine<A> {
         eprintln!("error: {problem}\n\n{}", self.help);
         exit(2)
     }
+}
+
+/// Parses a duration such as `90`, `90s`, `10m` or `1h`.
+pub fn parse_duration(text: &str) -> Result<Duration, String> {
+    let digits = text.trim_end_matches(|unit: char| unit.is_ascii_alphabetic());
+    let seconds = match &text[digits.len()..] {
+        "" | "s" => 1,
+        "m" => 60,
+        "h" => 3600,
+        _ => 0,
+    };
+    let count = digits.parse().ok().and_then(|count: u64| count.checked_mul(seconds));
+    count
+        .filter(|seconds| *seconds > 0)
+        .map(Duration::from_secs)
+        .ok_or_else(|| format!("{text:?} is not a duration: write 90s, 10m or 1h"))
 }

@@ -1,5 +1,6 @@
 //! The file that describes a cluster. All servers and clients read the same file.
 
+use crate::service::{self, Service};
 use crate::tls::{TlsFiles, load_encryption};
 use labrpc::tcp::Identity;
 use serde::Deserialize;
@@ -13,6 +14,9 @@ use std::path::{Path, PathBuf};
 pub struct Config {
     /// The name of the cluster. Servers of different clusters never talk to each other.
     pub name: String,
+    /// The student's crate that the servers run.
+    #[serde(default = "first_service")]
+    service: String,
     /// The directory that contains the servers' data directories, relative to this file.
     #[serde(default = "data")]
     pub data: PathBuf,
@@ -44,6 +48,10 @@ pub struct ServerEntry {
 /// The maximum length of a cluster's name, in bytes. Every first message and every disk contain the
 /// name.
 const MAX_NAME_BYTES: usize = 100;
+
+fn first_service() -> String {
+    service::ALL[0].name().to_owned()
+}
 
 fn data() -> PathBuf {
     PathBuf::from("data")
@@ -80,6 +88,7 @@ impl Config {
 
     fn parse(text: &str) -> Result<Config, String> {
         let config: Config = toml::from_str(text).map_err(|error| error.to_string())?;
+        service::named(&config.service)?;
         if config.servers.is_empty() {
             return Err("no [[server]]: a cluster needs at least one".into());
         }
@@ -135,12 +144,23 @@ impl Config {
         })
     }
 
+    /// Returns the service that the servers run.
+    #[must_use]
+    pub fn service(&self) -> &'static dyn Service {
+        service::named(&self.service).expect("`parse` has checked the name")
+    }
+
     /// Returns the identity of the server or client `name`, with its encryption.
     ///
     /// # Errors
     /// If a file for TLS cannot be used.
     pub(crate) fn identity(&self, name: impl Into<String>) -> Result<Identity, String> {
-        let identity = Identity::new(&self.name, name);
+        // The services share their Raft, which would accept the other one's log entries.
+        let cluster = match self.service.as_str() {
+            service::UNNAMED => self.name.clone(),
+            service => format!("{} ({service})", self.name),
+        };
+        let identity = Identity::new(cluster, name);
         match &self.tls {
             None => Ok(identity),
             Some(files) => Ok(identity.encrypted(load_encryption(files)?)),

@@ -1,4 +1,4 @@
-//! Your Raft on real machines: the key/value service of Lab 3 over TCP, with real disks.
+//! Your Raft on real machines: the key/value service over TCP, with real disks.
 //!
 //! | program            | what it does                                                        |
 //! |--------------------|---------------------------------------------------------------------|
@@ -7,7 +7,8 @@
 //! | `raftlab-cluster`  | starts a cluster on this machine, for play and for fault injection  |
 //!
 //! The lab crates run here unchanged. [`labrpc::tcp`] carries their calls, and [`labdisk::open`]
-//! stores what they save. A [`Config`] describes the cluster.
+//! stores what they save. A [`Config`] describes the cluster, and a [`service::Service`] contains
+//! what differs between the editions.
 
 #![forbid(unsafe_code)]
 #![cfg_attr(windows, allow(unused, reason = "the programs only say that they need WSL2"))]
@@ -15,6 +16,7 @@
 mod admin;
 pub mod bench;
 pub mod chaos;
+mod clerk;
 mod client;
 pub mod command_line;
 mod config;
@@ -27,12 +29,16 @@ mod membership_change;
 mod membership_fallback;
 mod pre_vote;
 pub mod program;
+pub mod prompt;
 mod rejoin;
+pub mod request;
 mod server;
+pub mod service;
 pub mod status_screen;
 mod tls;
 
 pub use admin::{Status, Statuses};
+pub use clerk::Clerk;
 pub use client::ClusterClient;
 pub use config::{Config, ServerEntry};
 pub use server::run;

@@ -3,6 +3,7 @@
 
 use crate::client::ClusterClient;
 use crate::config::Config;
+use crate::service::{self, Service};
 use labrt::thread;
 use labrt::time::{Duration, Instant};
 #[cfg(unix)]
@@ -117,10 +118,15 @@ impl LocalCluster {
             server.child.as_mut().is_some_and(|child| !matches!(child.try_wait(), Ok(None)))
         };
         let place = self.servers.iter_mut().position(has_ended)?;
-        let (name, log) = (self.config.servers[place].name(), self.log_path(place));
+        Some(self.describe_exit(place))
+    }
+
+    fn describe_exit(&self, place: usize) -> String {
+        let name = self.config.servers[place].name();
+        let log = self.log_path(place);
         let text = fs::read_to_string(&log).unwrap_or_default();
         let last = text.lines().last().unwrap_or_default();
-        Some(format!("{name} ended unexpectedly: {last}\n  its log: {}", log.display()))
+        format!("{name} ended unexpectedly: {last}\n  its log: {}", log.display())
     }
 
     /// Starts a server unless it is running. Its log is in the directory of the cluster.
@@ -141,6 +147,27 @@ impl LocalCluster {
         command.arg("--end-with-input").stdin(Stdio::piped());
         command.stdout(log.try_clone()?).stderr(log);
         self.servers[place] = ServerProcess { child: Some(command.spawn()?), is_stopped: false };
+        Ok(())
+    }
+
+    /// Starts a server if it is down, and waits until it answers.
+    ///
+    /// # Errors
+    /// If the server cannot be started, if it ends, or if it does not answer in time.
+    pub fn start_and_wait(&mut self, place: usize) -> Result<(), String> {
+        if self.state(place) != ProcessState::Down {
+            return Ok(());
+        }
+        self.start(place).map_err(|error| format!("cannot start a server: {error}"))?;
+        let began = Instant::now();
+        while self.clients.status(place).is_none() {
+            if self.state(place) == ProcessState::Down {
+                return Err(self.describe_exit(place));
+            }
+            if began.elapsed() > ELECTION_WAIT {
+                return Err(format!("S{place} has not answered for {} s", ELECTION_WAIT.as_secs()));
+            }
+        }
         Ok(())
     }
 
@@ -174,6 +201,10 @@ impl LocalCluster {
         }
     }
 
+    pub fn kill_all(&mut self) {
+        (0..self.servers.len()).for_each(|place| self.kill(place));
+    }
+
     /// Stops a server (SIGSTOP) or resumes it. This simulates a machine that hangs for a while.
     pub fn set_stopped(&mut self, place: usize, stop: bool) {
         let ServerProcess { child, is_stopped } = &mut self.servers[place];
@@ -192,7 +223,7 @@ impl LocalCluster {
 
 impl Drop for LocalCluster {
     fn drop(&mut self) {
-        (0..self.servers.len()).for_each(|place| self.kill(place));
+        self.kill_all();
     }
 }
 
@@ -210,9 +241,18 @@ fn is_generated(text: &str) -> bool {
     let is_usual = |line: &str| {
         let shape = line.replace(|character: char| character.is_ascii_digit(), "");
         ["", "name = \"play\"", "founders = ", "[[server]]", "id = "].contains(&shape.as_str())
+            || line == "service = \"kvraft1\""
             || line.starts_with("address = \"127.0.0.1:") && shape == "address = \"...:\""
     };
     text.is_empty() || text.starts_with(CONFIG_HEADING) && text.lines().skip(1).all(is_usual)
+}
+
+/// Returns the line that a new cluster's file needs for this service, if any.
+pub fn setting_for(service: &dyn Service) -> String {
+    match service.name() {
+        service::UNNAMED => String::new(),
+        name => format!("service = {name:?}\n"),
+    }
 }
 
 fn write_config(file: &Path, servers: usize, settings: &str) -> io::Result<()> {

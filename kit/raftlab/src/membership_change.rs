@@ -6,9 +6,9 @@
 use crate::admin::{Admin, Status};
 use crate::client::ClusterClient;
 use crate::program::{DEFAULT_TIMEOUT, run_with_timeout};
-use kvraft::ServerId;
 use labrt::thread;
 use labrt::time::{Duration, Instant};
+use raft::ServerId;
 use std::collections::BTreeSet;
 
 /// How long a server that a change needs may be silent before the change is refused.
@@ -111,7 +111,7 @@ fn members_after_change(
     let (server, mut wanted) = (ServerId(id), members.clone());
     let differs = if joins { wanted.insert(server) } else { wanted.remove(&server) };
     let problem = match differs {
-        _ if members.is_empty() => "needs part 5A of your Raft: see docs/5a-members.md",
+        _ if members.is_empty() => "needs your Raft's optional part on changing the members",
         true if wanted.is_empty() => "is the only member: add another server first",
         true => return Ok(wanted),
         false if joins => "is already a member",

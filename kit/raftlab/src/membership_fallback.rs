@@ -1,7 +1,7 @@
-//! Stands in for part 5A, so that this crate accepts a Raft without it.
+//! Stands in for the optional part on members, so that this crate accepts a Raft without it.
 
-use kvraft::{Raft, ServerId};
 use labdisk::Persister;
+use raft::{Raft, ServerId};
 use std::collections::BTreeSet;
 
 /// If the Raft has these functions, Rust prefers its own.

@@ -23,11 +23,11 @@
 
 #[allow(unused_imports, reason = "a complete Raft does not need it")]
 use crate::membership_fallback::MembershipFallback as _;
-use kvraft::{KvServer, ServerId};
 use labrpc::{Answer, ClientEnd, Fact, Request, Rpc, Server};
 use labrt::sync::Mutex;
 use labrt::thread;
 use labrt::time::{Duration, Instant};
+use raft::{Raft, ServerId};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -52,7 +52,7 @@ impl Rpc for MissesLeader {
 
 /// What a server knows about the current leader.
 pub(crate) struct PreVoteGuard {
-    service: KvServer,
+    raft: Raft,
     leader: Mutex<LeaderContact>,
     /// The time at which each other server last said that it misses the leader, by ID. `None` if
     /// its last answer was that it does not.
@@ -68,14 +68,10 @@ impl PreVoteGuard {
     /// Creates the record for a server in a cluster of `servers` servers. Registers a handler for
     /// the other servers' questions in `students`, which also handles the RPCs of the student's
     /// Raft.
-    pub(crate) fn new(
-        service: KvServer,
-        servers: usize,
-        students: &mut Server,
-    ) -> Arc<PreVoteGuard> {
+    pub(crate) fn new(raft: Raft, servers: usize, students: &mut Server) -> Arc<PreVoteGuard> {
         let leader = Mutex::new(LeaderContact { last_heard: Instant::now(), heartbeat: None });
         let heard = Arc::new(PreVoteGuard {
-            service,
+            raft,
             leader,
             peers_missed_leader_at: Mutex::new(vec![None; servers]),
         });
@@ -141,8 +137,7 @@ impl PreVoteGuard {
     }
 
     fn misses_leader(&self) -> bool {
-        self.leader.lock().last_heard.elapsed() >= LEADER_MISSED_AFTER
-            && !self.service.raft().state().1
+        self.leader.lock().last_heard.elapsed() >= LEADER_MISSED_AFTER && !self.raft.state().1
     }
 
     fn heartbeat_to_repeat(&self) -> Option<Request> {
@@ -153,7 +148,7 @@ impl PreVoteGuard {
         let missed = self.peers_missed_leader_at.lock();
         // An answer counts as long as the silence lasts, because the next one may take a long time
         // on a slow machine.
-        let members = self.service.raft().members();
+        let members = self.raft.members();
         let counts = |server| members.is_empty() || members.contains(&ServerId(server));
         let said = missed.iter().enumerate().filter(|(server, _)| counts(*server));
         let said: Vec<_> = said.map(|(_, said)| said).collect();

@@ -9,10 +9,10 @@ use crate::config::Config;
 use crate::interceptor::intercept;
 use crate::members::MembershipGuard;
 use crate::program::DEFAULT_TIMEOUT;
-use kvraft::ServerId;
 use labrpc::{ClientEnd, Fact};
 use labrt::thread;
 use labrt::time::Duration;
+use raft::ServerId;
 use std::sync::Arc;
 
 /// A leader forgets how far a removed server's log went once the server has been silent this long.

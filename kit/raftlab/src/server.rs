@@ -9,12 +9,13 @@ use crate::members::{self, MembershipGuard, StartConditions};
 use crate::membership_fallback::MembershipFallback as _;
 use crate::pre_vote::PreVoteGuard;
 use crate::rejoin;
-use kvraft::{KvServer, Raft, ServerId};
+use crate::service::{self, Replica, Service, Setup};
 use labdisk::{OpenError, Options, Persister, Sync};
 use labrpc::{Answer, ClientEnd, Fact, Request, Rpc, Server, Transport, tcp};
 use labrt::thread;
 use labrt::time::Duration;
 use log::{info, warn};
+use raft::{Raft, ServerId};
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -43,7 +44,9 @@ pub fn run(config: &Config, id: usize, after_loss: bool) -> Result<tcp::TcpServe
         let first = (0..founders).filter(|_| id < founders && !rejoins).map(ServerId);
         Raft::bootstrap(&disk, first.collect());
         if disk.state_size() == 0 {
-            return Err("founders is set, but your Raft lacks part 5A (docs/5a-members.md)".into());
+            return Err(
+                "founders is set, but your Raft lacks the part on changing the members".into()
+            );
         }
     }
     // Without syncs, a power failure may take the journal back, and the operator has accepted that.
@@ -58,7 +61,8 @@ pub fn run(config: &Config, id: usize, after_loss: bool) -> Result<tcp::TcpServe
         false => filtered(tcp::end(&to.address, &me, to.name())),
     });
     let after_loss = (after_loss && config.founders.is_none()).then(FirstLeaderFilter::default);
-    let doorman = build_server(ends.collect(), id, disk, config.max_log_bytes, after_loss);
+    let doorman =
+        build_server(config.service(), ends.collect(), id, disk, config.max_log_bytes, after_loss);
     let server = Server::elsewhere(filtered(ClientEnd::over(doorman)));
     let address = entry.listen.as_ref().unwrap_or(&entry.address);
     let listening = tcp::TcpServer::listen(address, me, server)
@@ -68,8 +72,11 @@ pub fn run(config: &Config, id: usize, after_loss: bool) -> Result<tcp::TcpServe
 }
 
 fn open_disk(config: &Config, id: usize, directory: &Path) -> Result<Persister, String> {
+    let service = config.service().name();
+    refuse_other_service(directory, service)?;
+    let prefix = if service == service::UNNAMED { String::new() } else { format!("{service} ") };
     let options = Options {
-        owner: format!("server {id} of cluster {}", config.name),
+        owner: format!("{prefix}server {id} of cluster {}", config.name),
         sync: if config.sync { Sync::WhenAsked } else { Sync::Never },
     };
     if !directory.join(JOURNAL_FILE).exists() {
@@ -79,6 +86,24 @@ fn open_disk(config: &Config, id: usize, directory: &Path) -> Result<Persister, 
         OpenError::Failed(failure) => members::exit_if_disk_full(&failure.error, error.to_string()),
         _ => error.to_string(),
     })
+}
+
+/// Checks that the directory has no data of another service, without writing to it.
+fn refuse_other_service(directory: &Path, service: &str) -> Result<(), String> {
+    let owner = labdisk::owner_of(directory).unwrap_or_default();
+    let found = match owner.split_once("server ") {
+        Some(("", _)) => service::UNNAMED,
+        Some((prefix, _)) => prefix.trim_end(),
+        None => return Ok(()),
+    };
+    if found == service {
+        return Ok(());
+    }
+    Err(format!(
+        "`{}` contains data of {found}, the service of another edition, but this server runs \
+         {service}: use that edition, or another data directory",
+        directory.display()
+    ))
 }
 
 /// Opens the server's record of its cluster, unless running on this disk could lose writes.
@@ -94,7 +119,7 @@ fn open_members(
     if let Some(founders) = config.founders.filter(|founders| *founders < servers)
         && journal_fingerprint.is_some()
         && !members::has_record(directory)
-        && counts_all_servers(disk, id, servers)
+        && counts_all_servers(config.service(), disk, id, servers)
     {
         return Err(format!(
             "`{shown}` comes from a cluster without spare servers, but the cluster's file lists \
@@ -121,11 +146,12 @@ fn open_members(
 }
 
 /// Whether a Raft on this disk takes all listed servers for members. The disk stays unchanged.
-fn counts_all_servers(disk: &Persister, id: usize, servers: usize) -> bool {
-    let ends = (0..servers).map(|_| ClientEnd::over(NullTransport)).collect();
-    let trial = KvServer::new(ends, ServerId(id), Arc::new(disk.copy()), None);
-    let members = trial.raft().members().len();
-    trial.kill();
+fn counts_all_servers(service: &dyn Service, disk: &Persister, id: usize, servers: usize) -> bool {
+    let peers = (0..servers).map(|_| ClientEnd::over(NullTransport)).collect();
+    let setup = Setup { peers, me: ServerId(id), disk: Arc::new(disk.copy()), max_log_bytes: None };
+    let trial = service.start(setup, &mut Server::new());
+    let members = trial.raft.members().len();
+    (trial.kill)();
     members == servers
 }
 
@@ -158,6 +184,7 @@ fn watch_journal(disk: Arc<Persister>, members: Arc<MembershipGuard>) {
 /// Builds the student's server with the additions for a real cluster. `ends` may belong to any
 /// network.
 pub(crate) fn build_server(
+    service: &dyn Service,
     ends: Vec<ClientEnd>,
     id: usize,
     disk: Arc<Persister>,
@@ -179,27 +206,40 @@ pub(crate) fn build_server(
         })
     };
     let ends: Vec<ClientEnd> = ends.into_iter().map(guarded).collect();
-    let service = KvServer::new(ends.clone(), ServerId(id), disk.clone(), Some(max_log_bytes));
+    let setup = Setup {
+        peers: ends.clone(),
+        me: ServerId(id),
+        disk: disk.clone(),
+        max_log_bytes: Some(max_log_bytes),
+    };
     let mut student_handlers = Server::new();
-    service.serve(&mut student_handlers);
-    let pre_vote = PreVoteGuard::new(service.clone(), ends.len(), &mut student_handlers);
+    let replica = service.start(setup, &mut student_handlers);
+    let pre_vote = PreVoteGuard::new(replica.raft.clone(), ends.len(), &mut student_handlers);
     let student_handlers = Arc::new(student_handlers);
     pre_vote.spawn_threads(
         ends.into_iter().enumerate().filter(|(to, _)| *to != id).collect(),
         &student_handlers,
     );
-    let admin = admin_handlers(service, disk.clone(), is_disconnected.clone());
-    RequestRouter { first_leader_filter, student_handlers, pre_vote, admin, disk, is_disconnected }
+    let admin = admin_handlers(replica.raft.clone(), disk.clone(), is_disconnected.clone());
+    RequestRouter {
+        first_leader_filter,
+        student_handlers,
+        pre_vote,
+        admin,
+        disk,
+        is_disconnected,
+        _replica: replica,
+    }
 }
 
-fn admin_handlers(service: KvServer, disk: Arc<Persister>, cut: Arc<AtomicBool>) -> Server {
+fn admin_handlers(raft: Raft, disk: Arc<Persister>, cut: Arc<AtomicBool>) -> Server {
     let mut admin = Server::new();
     admin.on(move |request: Admin| match request {
         Admin::Status => {
-            let (term, leads) = service.raft().state();
+            let (term, leads) = raft.state();
             let (log_bytes, snapshot_bytes) = disk.sizes();
             let cut = cut.load(Ordering::SeqCst);
-            let members = service.raft().members();
+            let members = raft.members();
             Some(Status { term: term.0, leads, log_bytes, snapshot_bytes, cut, members })
         }
         Admin::Cut(now) => {
@@ -208,7 +248,7 @@ fn admin_handlers(service: KvServer, disk: Arc<Persister>, cut: Arc<AtomicBool>)
             None
         }
         Admin::ChangeMembers(members) => {
-            let _ = service.raft().change_members(members);
+            let _ = raft.change_members(members);
             None
         }
     });
@@ -224,6 +264,7 @@ struct RequestRouter {
     admin: Server,
     disk: Arc<Persister>,
     is_disconnected: Arc<AtomicBool>,
+    _replica: Replica,
 }
 
 impl Transport for RequestRouter {

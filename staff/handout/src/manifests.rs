@@ -4,6 +4,7 @@
 //! Edits use the positions that `toml` reports, so comments and layout stay. toml_edit would turn
 //! on features of winnow, and every student's first build would have to compile them.
 
+use super::editions::foreign_paths;
 use super::marks::join_collapsing_blanks;
 use course::{edition, student_crates};
 use std::ops::Range;
@@ -52,10 +53,16 @@ fn default_members<'v>(members: &'v DeValue<'v>) -> Vec<&'v str> {
     student_crates().iter().copied().chain(tests).filter(is_usual).chain(["kit/lab"]).collect()
 }
 
-/// Returns the manifest of a package, without the dependencies of tests that are not handed out.
+/// Returns the manifest of a package, without the dependencies of tests that are not handed out,
+/// and without those on the crates of other editions.
 pub fn adapt_package_manifest(path: &Path, text: &str) -> Result<String, String> {
     let is_students = student_crates().iter().any(|name| path.starts_with(name));
+    let foreign = foreign_paths()?;
+    let is_foreign = |name: &str| foreign.iter().any(|folder| folder == name);
     let text = edit(text, |entry| match entry.path {
+        ["dependencies", name] | ["features", "default", name] if is_foreign(name) => {
+            Some(String::new())
+        }
         ["dev-dependencies"] => Some(String::new()),
         ["lints"] if !is_students => Some(NO_WARNINGS.into()),
         _ => None,

@@ -10,6 +10,7 @@ use raftlab::command_line::{CommandLine, Setter::WithValue};
 use raftlab::program::{
     DEFAULT_TIMEOUT, exit_with_error, log_to_stderr, prepare_system, run_with_timeout,
 };
+use raftlab::request::{Outcome, Request, no_answer_within};
 use raftlab::{ClusterClient, Config, status_screen};
 use std::path::PathBuf;
 use std::process::exit;
@@ -39,6 +40,12 @@ const COMMAND_LINE: CommandLine<Arguments> = CommandLine {
         ),
     ],
 };
+
+/// The exit code if the outcome of a command is unknown.
+const UNKNOWN: i32 = 1;
+
+/// The exit code if a put has certainly not taken effect.
+const REFUSED: i32 = 3;
 
 struct Arguments {
     config: Option<PathBuf>,
@@ -75,31 +82,22 @@ fn run(Arguments { config, load, timeout }: Arguments, words: &[String]) -> Resu
     let servers = ClusterClient::connect(&config)?;
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     match *words.as_slice() {
-        ["get", key] => {
-            let owned = key.to_owned();
-            let value = wait_or_exit(timeout, "", move || servers.get(&owned));
-            println!("{}", value.as_deref().unwrap_or_default());
-            if value.is_none() {
-                eprintln!("{key:?} has no value");
-            }
-        }
-        [command @ ("put" | "append"), key, value] => {
-            let write = servers.prepare_write(command == "append", key, value)?;
-            wait_or_exit(timeout, ". The write may still take effect", write);
+        ["get" | "put" | "append", ..] => {
+            send(Request::parse(&words, config.service())?, servers, timeout);
         }
         [command @ ("add" | "remove"), id] => {
             config.require_founders()?;
             servers.change_members_within(config.server_named(id)?, command == "add", timeout)?;
         }
         ["status"] => {
-            let statuses = wait_or_exit(timeout, "", move || servers.statuses());
+            let statuses = wait_or_exit(timeout, move || servers.statuses());
             status_screen::status_lines(&config, &statuses, &[])
                 .iter()
                 .for_each(|line| println!("{line}"));
         }
         ["bench"] => {
             let timeout = timeout.saturating_add(load.duration);
-            let speed = wait_or_exit(timeout, "", move || bench::measure(&servers, load));
+            let speed = wait_or_exit(timeout, move || bench::measure(&servers, load));
             println!("{} clients: {speed}", load.clients);
         }
         [] => COMMAND_LINE.exit_with_usage("missing command"),
@@ -108,16 +106,38 @@ fn run(Arguments { config, load, timeout }: Arguments, words: &[String]) -> Resu
     Ok(())
 }
 
-/// Returns the result of `work`. If that takes longer than `limit`, ends the process with a message
-/// that ends in `note`.
+/// Prints the outcome of a request. Ends the process unless that is a success.
+fn send(request: Request, servers: ClusterClient, timeout: Duration) {
+    let sent = request.clone();
+    let Some(outcome) = run_with_timeout(timeout, move || servers.execute(&sent)) else {
+        exit_with(UNKNOWN, &request.describe_silence(timeout))
+    };
+    match &outcome {
+        Outcome::Done => {}
+        Outcome::Value { value, version } => {
+            println!("{value}");
+            if let Some(version) = version {
+                println!("version {version}");
+            }
+        }
+        Outcome::NoKey if !request.is_write() => {
+            println!();
+            eprintln!("{:?} has no value", request.key());
+        }
+        Outcome::NoKey | Outcome::OtherVersion => exit_with(REFUSED, &request.describe(&outcome)),
+        Outcome::Maybe => exit_with(UNKNOWN, &request.describe(&outcome)),
+    }
+}
+
+/// Returns the result of `work`. If that takes longer than `limit`, ends the process.
 fn wait_or_exit<T: Send + 'static>(
     limit: Duration,
-    note: &str,
     work: impl FnOnce() -> T + Send + 'static,
 ) -> T {
-    run_with_timeout(limit, work).unwrap_or_else(|| {
-        let limit = limit.as_secs();
-        eprintln!("error: no answer within {limit} s: a majority must be up and connected{note}");
-        exit(1)
-    })
+    run_with_timeout(limit, work).unwrap_or_else(|| exit_with(UNKNOWN, &no_answer_within(limit)))
+}
+
+fn exit_with(code: i32, message: &str) -> ! {
+    eprintln!("error: {message}");
+    exit(code)
 }

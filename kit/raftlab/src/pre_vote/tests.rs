@@ -3,6 +3,7 @@
 use super::PreVoteGuard;
 use crate::admin::{Admin, Status};
 use crate::server::build_server;
+use crate::service;
 use kvraft::{KvServer, ServerId};
 use labdisk::Persister;
 use labrpc::{Answer, ClientEnd, Fact, Request, Rpc, Server, Transport};
@@ -44,7 +45,8 @@ impl SimulatedCluster {
         for id in 0..SERVERS {
             let way = |to| ClientEnd::over(Way { cluster: cluster.clone(), ends: [id, to] });
             let ends = (0..SERVERS).map(way).collect();
-            let server = build_server(ends, id, Arc::new(Persister::new()), 1 << 20, None);
+            let server =
+                build_server(service::ALL[0], ends, id, Arc::new(Persister::new()), 1 << 20, None);
             let server = Server::elsewhere(server);
             assert!(cluster.servers[id].set(server).is_ok());
         }
@@ -125,7 +127,7 @@ fn a_heartbeat_is_repeated_only_while_the_leader_may_have_a_majority() {
             let way = || Way { cluster: Arc::default(), ends: [0, 1] };
             let ends = (0..servers).map(|_| ClientEnd::over(way())).collect();
             let service = KvServer::new(ends, ServerId(0), Arc::new(Persister::new()), None);
-            let heard = PreVoteGuard::new(service, servers, &mut Server::new());
+            let heard = PreVoteGuard::new(service.raft().clone(), servers, &mut Server::new());
             let heartbeat = Request { rpc: "Raft.AppendEntries".into(), bytes: vec![], fact: None };
             heard.leader.lock().heartbeat = Some(heartbeat);
             thread::sleep(Duration::from_millis(250));
