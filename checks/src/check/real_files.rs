@@ -1,9 +1,18 @@
-//! The step `mapreduce`: `make mapreduce` on files as people save them, and with killed processes.
+//! The step `mapreduce`: `make mapreduce` in a learner's tree. It follows the guide's session, and
+//! runs on files as people save them, and with killed processes.
+
+mod session;
 
 use super::CheckRun;
-use super::programs::{cannot_start, empty_folder, expect, lab, quoted, run};
+use super::programs::{cannot_start, empty_folder, expect, quoted, run};
+use crate::places;
 use crate::problem::Problem;
 use checks::tree::about;
+use course::{Course, root};
+use handout::through::{Style, Through};
+use handout::tree::tree;
+use session::Session;
+use staff::work_tree::{WorkTree, remove};
 use std::fs;
 use std::io::{BufRead, BufReader};
 use std::path::Path;
@@ -21,26 +30,44 @@ const TEXTS: [(&str, &[u8]); 6] = [
 const COUNTS: [&str; 3] = ["ant 4", "bee 3", "山 1"];
 
 pub fn run_jobs(_: &CheckRun) -> Result<(), Problem> {
+    let course = Course::load();
+    let place = places::for_handout()?;
+    for style in [Style::Bare, Style::Guided] {
+        place.make(&tree(root(), &Through::nothing(&course).in_style(style))?)?;
+        Session::new(&place)?.run_before_step_one()?;
+    }
+    place.make(&tree(root(), &Through::nothing(&course).everything())?)?;
+    let session = Session::new(&place)?;
+    session.run_on_workers()?;
+    session.make_mistakes()?;
+    // A solution of 2026.7 has no applications of its own.
+    remove(&place.tree.join("mr/examples"))?;
+    run_on_odd_files(&place)
+}
+
+fn run_on_odd_files(place: &WorkTree) -> Result<(), Problem> {
     let folder = &empty_folder("real-files")?;
     for (name, bytes) in TEXTS.into_iter().chain([("picture.png", &b"\x89PNG\0"[..])]) {
         let file = folder.join(name);
         fs::create_dir_all(file.with_file_name("")).map_err(about(&file))?;
         fs::write(&file, bytes).map_err(about(&file))?;
     }
+    let job = |inputs: &[&str], out| job(place, folder, inputs, out);
     let texts = TEXTS.map(|(name, _)| name);
-    expect(&mut job(folder, &[texts[0], "missing.txt"], "out"), false, "missing.txt")?;
-    expect(&mut job(folder, &[texts[0], "picture.png"], "out"), false, "picture.png")?;
-    expect(&mut job(folder, &texts, "one"), false, "exists already")?;
-    if !kill_in_first_map(job(folder, &texts, "out"), Victim::Worker)? {
+    expect(&mut job(&[texts[0], "missing.txt"], "out"), false, "missing.txt")?;
+    expect(&mut job(&[texts[0], "picture.png"], "out"), false, "picture.png")?;
+    expect(&mut job(&texts, "one"), false, "exists already")?;
+    if !kill_in_first_map(job(&texts, "out"), Victim::Worker)? {
         return Err(Problem::Found(String::from("the job must survive a killed worker")));
     }
     check_counts(&folder.join("out"))?;
-    kill_in_first_map(job(folder, &texts, "stopped"), Victim::Coordinator).map(drop)
+    kill_in_first_map(job(&texts, "stopped"), Victim::Coordinator).map(drop)
 }
 
-fn job(folder: &Path, inputs: &[&str], out: &str) -> Command {
+fn job(place: &WorkTree, folder: &Path, inputs: &[&str], out: &str) -> Command {
     let files = Vec::from_iter(inputs.iter().map(|name| quoted(&folder.join(name))));
-    let mut command = lab(&["make", "mapreduce", "FILES", "OUT", "PAUSE"]);
+    let mut command = place.command(course::cargo().get_program());
+    command.args(["lab", "make", "mapreduce", "FILES", "OUT", "PAUSE"]);
     command.env("FILES", files.join(" ")).env("OUT", folder.join(out)).env("PAUSE", "1s");
     command
 }

@@ -113,7 +113,7 @@ table! { OF_OTHER_COMMANDS:
     CHAOS_TIME: Duration = duration_or_seconds, row("FOR", "", "chaos").inherited();
     JOB_INPUTS: Vec<OsString> = paths, row("FILES", "", "mapreduce").for_words();
     JOB_FOLDER: PathBuf = path_from_home, row("OUT", "", "mapreduce");
-    APP: String = |it| one_of(it, "wc index"), row("APP", "", "mapreduce");
+    APP: String = text, row("APP", "", "mapreduce");
     PAUSE: Duration = duration_or_seconds, row("PAUSE", "", "mapreduce");
     AS_JSON: bool = switch, row("", "json", "explain");
     EXPLAINED_TEST: String = text, row("", "test=", "explain");

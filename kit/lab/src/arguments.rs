@@ -158,9 +158,9 @@ impl Place {
 /// A job of MapReduce on real files.
 #[derive(Debug, PartialEq)]
 pub struct JobArguments {
+    /// Empty for the example in the guide.
     pub inputs: Vec<OsString>,
     pub folder: Option<PathBuf>,
-    /// Empty for the default.
     pub app: String,
     pub pause: Duration,
 }

@@ -173,7 +173,7 @@ fn command(call: &Call) -> Result<Command, String> {
         "upgrade" => without_words(Command::Upgrade),
         "linear" => Ok(Command::Linear(call.words.clone())),
         "cluster" | "chaos" => Ok(Command::Cluster(arguments_of_cluster(call))),
-        "mapreduce" => arguments_of_job(call).map(Command::MapReduce),
+        "mapreduce" => Ok(Command::MapReduce(arguments_of_job(call))),
         "help" | "help-all" => Ok(Command::Help),
         _ => Err(call.unknown()),
     }
@@ -209,16 +209,13 @@ fn arguments_of_cluster(call: &Call) -> Vec<OsString> {
     words
 }
 
-fn arguments_of_job(call: &Call) -> Result<JobArguments, String> {
-    if call.words.is_empty() {
-        return Err(format!("name some text files, as in {MAKE} mapreduce FILES=\"docs/*.md\""));
-    }
-    Ok(JobArguments {
+fn arguments_of_job(call: &Call) -> JobArguments {
+    JobArguments {
         inputs: call.words.clone(),
         folder: call.get(settings::JOB_FOLDER),
-        app: call.get(settings::APP).unwrap_or_default(),
+        app: call.get(settings::APP).unwrap_or_else(|| String::from("wc")),
         pause: call.get(settings::PAUSE).unwrap_or_default(),
-    })
+    }
 }
 
 fn with_latest_followed(path: PathBuf) -> PathBuf {

@@ -55,9 +55,16 @@ pub struct WrongValues {
     pub input: Option<Arc<str>>,
 }
 
-/// Compares the output in a folder with a sequential run.
-pub fn check_output(workload: &Workload, folder: &dyn Folder) -> Result<(), String> {
-    let expected = Expected::of(workload);
+/// Compares the output in a folder with `lines`, which has the line of each key.
+pub fn check_output(
+    lines: &BTreeMap<String, String>,
+    inputs: &[String],
+    reduces: usize,
+    folder: &dyn Folder,
+) -> Result<(), String> {
+    let group = |line: &String| Group { line: line.clone(), ..Group::default() };
+    let keys = lines.iter().map(|(key, line)| (key.clone(), group(line))).collect();
+    let expected = Expected { keys, reduces, inputs: inputs.iter().cloned().collect() };
     let mut files = Files::default();
     let names = folder.list().map_err(|error| format!("cannot list the folder: {error}"))?;
     let (outputs, others): (Vec<_>, Vec<_>) = names.iter().partition(|it| expected.counts(it));

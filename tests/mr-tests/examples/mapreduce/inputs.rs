@@ -8,12 +8,40 @@ use std::path::Path;
 /// A copy keeps this many characters of its name, so that a solution can still add to it.
 const NAME_CHARACTERS: usize = 40;
 
-/// Returns the name and the text of each copy. After an error, the folder is as it was.
-pub fn copy(files: &[OsString], folder: &Path) -> Result<Vec<(String, String)>, String> {
+/// The input of a job without `FILES`, which the guide shows.
+const EXAMPLE: [(&str, &str); 3] =
+    [("a.txt", "the ant"), ("b.txt", "the tiger"), ("c.txt", "the ant")];
+
+pub struct Input {
+    /// The file as the user has named it.
+    pub original: String,
+    /// The name of the copy.
+    pub name: String,
+    pub text: String,
+}
+
+impl Input {
+    fn new(number: usize, file: &Path, text: String) -> Input {
+        Input { original: file.display().to_string(), name: name_of_copy(number, file), text }
+    }
+}
+
+fn announce_example() -> Vec<Input> {
+    println!("the input is this example; name your own files as in FILES=\"docs/*.md\"");
     let mut inputs = Vec::new();
+    for (number, (name, line)) in EXAMPLE.into_iter().enumerate() {
+        println!("  {name}: {line}");
+        inputs.push(Input::new(number, Path::new(name), format!("{line}\n")));
+    }
+    inputs
+}
+
+/// Copies the files, or the example if there are none. After an error, the folder is as it was.
+pub fn copy(files: &[OsString], folder: &Path) -> Result<Vec<Input>, String> {
+    let mut inputs = if files.is_empty() { announce_example() } else { Vec::new() };
     for (number, file) in files.iter().map(Path::new).enumerate() {
         let text = read(file).map_err(|problem| format!("{}: {problem}", file.display()))?;
-        inputs.push((name_of_copy(number, file), text));
+        inputs.push(Input::new(number, file, text));
     }
     let shown = folder.display();
     let parent = fs::create_dir_all(folder.parent().unwrap_or(folder));
@@ -21,7 +49,7 @@ pub fn copy(files: &[OsString], folder: &Path) -> Result<Vec<(String, String)>, 
         ErrorKind::AlreadyExists => format!("{shown} exists already: name a new folder with OUT"),
         _ => format!("cannot create {shown}: {error}"),
     })?;
-    for (name, text) in &inputs {
+    for Input { name, text, .. } in &inputs {
         if let Err(error) = fs::write(folder.join(name), text) {
             let _ = fs::remove_dir_all(folder);
             return Err(format!("cannot copy {name} to {shown}: {error}"));

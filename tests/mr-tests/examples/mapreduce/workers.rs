@@ -2,6 +2,7 @@
 //! coordinator, however that ends.
 
 use crate::Settings;
+use crate::app::{try_map, try_reduce};
 use labrpc::{Rpc, tcp};
 use mr::App;
 use serde::{Deserialize, Serialize};
@@ -117,10 +118,15 @@ impl App for Settings {
     fn map(&self, name: &str, text: &str) -> Vec<(String, String)> {
         println!("worker {} maps {name}", process::id());
         thread::sleep(self.pause);
-        self.app.map(name, text)
+        try_map(&*self.app, name, text, name).unwrap_or_else(|problem| crash(&problem))
     }
 
     fn reduce(&self, key: &str, values: &[String]) -> String {
-        self.app.reduce(key, values)
+        try_reduce(&*self.app, key, values).unwrap_or_else(|problem| crash(&problem))
     }
+}
+
+fn crash(problem: &str) -> ! {
+    eprintln!("worker {}: {problem}", process::id());
+    process::exit(PANICKED)
 }
