@@ -80,8 +80,8 @@ pub fn test_in_processes(check: &CheckRun) -> Result<(), Problem> {
     test_in_real_time(check, &format!("--mode=process {MULTI_PROCESS_TESTS}"))
 }
 
-pub fn run_chaos(_: &CheckRun) -> Result<(), Problem> {
-    run(&mut lab(&["cluster", "--data=target/chaos", "--fresh", "--chaos=1m"]))
+pub fn run_chaos(check: &CheckRun) -> Result<(), Problem> {
+    run(lab(&["make", "chaos"]).env("FOR", "1m").env("EDITION", check.case))
 }
 
 fn simulate(check: &CheckRun, arguments: &str) -> Result<(), Problem> {

@@ -201,7 +201,9 @@ fn arguments_of_cluster(call: &Call) -> Vec<OsString> {
     let mut words = call.words.clone();
     if call.command.name == "chaos" {
         let seconds = call.get(settings::CHAOS_TIME).map_or(60, |time| time.as_secs());
-        let chaos = ["--data=target/chaos", "--fresh", "--chaos", &format!("{seconds}s")];
+        let data = course::edition().results_in("target".as_ref()).join("chaos");
+        let data = format!("--data={}", data.display());
+        let chaos = [&data, "--fresh", "--chaos", &format!("{seconds}s")];
         words.extend(chaos.map(OsString::from));
     }
     words.extend(call.is_on(settings::FRESH).then(|| "--fresh".into()));

@@ -86,6 +86,9 @@ fn finish_part(
             tracked::FILE
         ));
     }
+    if let Some(run) = next::real_run(course, part) {
+        print(&run.offer());
+    }
     print_verdict(part, None);
     Ok(Exit::Passed)
 }

@@ -1,7 +1,9 @@
 //! `lab next`: shows the learner's progress, and what to do next.
 
+mod real_run;
 mod step_advice;
 
+pub use real_run::RealRun;
 pub use step_advice::{describe_failure, step_of_test};
 
 use crate::guide::Page;
@@ -17,7 +19,7 @@ use course::{Course, MAKE, Part, root};
 const INDENT: &str = "      ";
 
 /// The labels at the start of a paragraph, in English and in Chinese.
-const LABELS: [(&str, &str); 12] = [
+const LABELS: [(&str, &str); 13] = [
     ("again", "重跑"),
     ("also", "另外"),
     ("done", "完成"),
@@ -28,6 +30,7 @@ const LABELS: [(&str, &str); 12] = [
     ("note", "备注"),
     ("print", "打印"),
     ("read", "阅读"),
+    ("run", "运行"),
     ("step", "步骤"),
     ("test", "测试"),
 ];
@@ -61,7 +64,20 @@ pub fn next(course: &Course, position: &Position) -> String {
     if has_passed {
         text += &films(course, position.part);
     }
+    if position.need == Need::Nothing {
+        text.extend(real_run(course, position.part).map(RealRun::offer));
+    }
     text + &crate::grading::all_warnings(workspace)
+}
+
+/// Returns the command that runs a finished part. At the end of the course, that is the cluster.
+pub fn real_run<'c>(course: &'c Course, part: &'c Part) -> Option<RealRun<'c>> {
+    let progress = Progress::kept();
+    let open = open(root());
+    let is_done = |part| need_in(course, part, &progress, &open) == Need::Nothing;
+    let is_all_done = is_done(first_not_done(course, &progress, &open));
+    let cluster = RealRun::cluster(course).filter(|_| is_all_done);
+    RealRun::of(course, part).or(cluster).filter(|_| is_done(part))
 }
 
 fn overview(course: &Course, position: &Position, progress: &Progress, open: &[Task]) -> String {

@@ -3,7 +3,7 @@
 use super::films;
 use crate::language::say;
 use crate::solution;
-use course::{Course, LabKind};
+use course::{Course, LabKind, MAKE};
 
 /// `hint_level` is the level of the hint on the screen, or 0.
 pub fn explain(course: &Course, part: &str, hint_level: u32, has_failed: bool) -> String {
@@ -27,4 +27,12 @@ pub fn explain(course: &Course, part: &str, hint_level: u32, has_failed: bool) -
         }
     }
     keys + &say!("g part  r again  q quit ", "g 换部分  r 重来  q 退出 ")
+}
+
+/// Offers the key that runs a finished part with this target of make.
+pub fn offer(target: &str) -> String {
+    say!(
+        "Press x to leave the watch, and run your code with {MAKE} {target}.\n",
+        "按 x 退出 watch，并用 {MAKE} {target} 运行你的代码。\n"
+    )
 }
