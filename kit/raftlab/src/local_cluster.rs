@@ -150,12 +150,12 @@ impl LocalCluster {
         Ok(())
     }
 
-    /// Starts a server if it is down, and waits until it answers.
+    /// Starts a server if it is down, and waits until it answers, unless it is stopped.
     ///
     /// # Errors
     /// If the server cannot be started, if it ends, or if it does not answer in time.
     pub fn start_and_wait(&mut self, place: usize) -> Result<(), String> {
-        if self.state(place) != ProcessState::Down {
+        if self.state(place) == ProcessState::Stopped {
             return Ok(());
         }
         self.start(place).map_err(|error| format!("cannot start a server: {error}"))?;

@@ -16,7 +16,7 @@ const FAULTS_HELP: &str = "\
 kill N      kills server N (SIGKILL), as in a crash; start N starts it again
 stop N      pauses server N (SIGSTOP), as if it hangs; go N resumes it
 cut N       disconnects server N from all others; join N reconnects it
-            in these, N is a number, leader or all
+            N may be all, and after kill, stop or cut also leader
 chaos 1m    injects all these faults at random, and checks what clients see
 status, help, quit";
 
@@ -99,6 +99,9 @@ impl Prompt {
             ["help"] => println!("{}", self.help()),
             ["status"] => println!("{}", self.status().join("\n")),
             ["get" | "put" | "append", ..] => println!("{}", self.send(words)?),
+            [repair @ ("start" | "go" | "join"), "leader"] => {
+                return Err(format!("the leader may have changed: type a number, or {repair} all"));
+            }
             [fault @ ("kill" | "start" | "stop" | "go" | "cut" | "join"), name] => {
                 for id in self.servers_named(name)? {
                     if let Err(problem) = self.change_server(fault, id) {
@@ -112,7 +115,14 @@ impl Prompt {
                 println!("done");
             }
             ["chaos", time] => {
-                chaos::run(&mut self.cluster.lock(), parse_duration(time)?);
+                let time = parse_duration(time)?;
+                // A fault that was typed earlier must not count against the service.
+                for id in self.servers_named("all")? {
+                    for repair in ["go", "start", "join"] {
+                        self.change_server(repair, id)?;
+                    }
+                }
+                chaos::run(&mut self.cluster.lock(), time);
             }
             _ => return Err(format!("unknown command: {}\n{}", words.join(" "), self.help())),
         }

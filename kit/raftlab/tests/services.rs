@@ -2,6 +2,7 @@
 
 #![forbid(unsafe_code)]
 
+use labdisk::{Options, Sync};
 use raftlab::Config;
 use std::collections::BTreeMap;
 use std::fs;
@@ -53,7 +54,7 @@ fn a_server_refuses_the_data_of_the_other_service_and_changes_nothing() {
         assert_eq!(run(writer).0, 0);
         let before = files_in(&folder.join("data/server-0"));
 
-        let (code, said) = run(reader);
+        let (code, said) = result(start(folder, reader, &["--fresh"]).wait_with_output().unwrap());
         assert!(code == 2 && said.contains(&format!("has a cluster of {writer},")), "{said}");
 
         let mut server = Command::new(env!("CARGO_BIN_EXE_raftlab-server"));
@@ -94,6 +95,27 @@ fn the_client_takes_and_shows_versions() {
     assert!(cluster.wait().unwrap().success());
     let (code, said) = client("kvraft1", "put x b 1 --timeout=1");
     assert!(code == 1 && said.contains("its outcome is unknown"), "{said}");
+}
+
+#[test]
+fn chaos_at_the_prompt_first_ends_the_typed_faults() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut cluster = start(folder.path(), "kvraft1", &[]);
+    writeln!(cluster.stdin.take().unwrap(), "cut 0\nstop 1\nkill 2\nchaos 1").unwrap();
+    let (_, printed) = result(cluster.wait_with_output().unwrap());
+    assert!(printed.contains("no write was lost"), "{printed}");
+}
+
+#[test]
+fn a_panic_of_a_server_is_shown_with_its_line() {
+    let folder = tempfile::tempdir().unwrap();
+    let options = Options { owner: "server 0 of cluster play".into(), sync: Sync::Never };
+    let disk = labdisk::open(&folder.path().join("data/server-0"), &options).unwrap();
+    disk.save(b"not the state of a Raft".to_vec(), Default::default());
+    drop(disk);
+    let cluster = start(folder.path(), "kvraft", &["--servers=1"]);
+    let (_, said) = result(cluster.wait_with_output().unwrap());
+    assert!(said.contains("S0 ended unexpectedly: error: raft/src/"), "{said}");
 }
 
 fn start(folder: &Path, service: &str, options: &[&str]) -> Child {

@@ -110,7 +110,7 @@ fn run(Arguments { config, load, timeout }: Arguments, words: &[String]) -> Resu
 fn send(request: Request, servers: ClusterClient, timeout: Duration) {
     let sent = request.clone();
     let Some(outcome) = run_with_timeout(timeout, move || servers.execute(&sent)) else {
-        exit_with(UNKNOWN, &request.describe_silence(timeout))
+        exit_with(UNKNOWN, &request.describe_silence(timeout).replace('\n', " "))
     };
     match &outcome {
         Outcome::Done => {}

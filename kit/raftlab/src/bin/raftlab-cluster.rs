@@ -16,12 +16,12 @@ use raftlab::local_cluster::{LocalCluster, setting_for};
 use raftlab::program::{exit_on_signal, exit_with_error, prepare_system};
 use raftlab::service::{self, Service};
 use raftlab::status_screen::PinnedLines;
-use raftlab::{bench, chaos, prompt};
+use raftlab::{Config, bench, chaos, prompt};
 #[cfg(unix)]
 use rustix::process::{Signal, kill_current_process_group};
 use std::fs;
 use std::io::{self, IsTerminal};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::exit;
 
 const COMMAND_LINE: CommandLine<Arguments> = CommandLine {
@@ -97,6 +97,9 @@ fn parse_arguments() -> Result<Arguments, String> {
 fn run(arguments: &Arguments) -> Result<bool, String> {
     let Arguments { data, servers, spare, .. } = arguments;
     let service = arguments.service.unwrap_or(service::ALL[0]);
+    if arguments.service.is_some() {
+        refuse_other_service(data, service)?;
+    }
     if arguments.fresh {
         LocalCluster::delete(data)
             .map_err(|error| format!("cannot delete the cluster in {}: {error}", data.display()))?;
@@ -119,15 +122,6 @@ fn run(arguments: &Arguments) -> Result<bool, String> {
     let founders = if *spare > 0 { format!("founders = {servers}\n") } else { String::new() };
     let settings = setting_for(service) + &founders;
     let mut cluster = LocalCluster::open(data, servers + spare, &settings)?;
-    let found = cluster.config.service().name();
-    if arguments.service.is_some() && found != service.name() {
-        return Err(format!(
-            "{} has a cluster of {found}, the service of another edition: use that edition, or \
-             another directory for {}",
-            data.display(),
-            service.name()
-        ));
-    }
     if *spare > 0 && cluster.config.servers.len() != servers + spare {
         let advice = if arguments.fresh {
             "edit or delete its cluster.toml"
@@ -144,4 +138,21 @@ fn run(arguments: &Arguments) -> Result<bool, String> {
             Ok(true)
         }
     }
+}
+
+/// Checks that the directory has no cluster of another service. A file that cannot be read is
+/// reported when the cluster is opened.
+fn refuse_other_service(data: &Path, service: &dyn Service) -> Result<(), String> {
+    let found =
+        Config::read(&LocalCluster::config_file(data)).map_or(service, |config| config.service());
+    if found.name() == service.name() {
+        return Ok(());
+    }
+    Err(format!(
+        "{} has a cluster of {}, the service of another edition: use that edition, or another \
+         directory for {}",
+        data.display(),
+        found.name(),
+        service.name()
+    ))
 }

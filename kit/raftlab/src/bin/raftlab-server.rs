@@ -80,6 +80,9 @@ fn main() {
         }
     });
     let Err(failure) = ended;
-    eprintln!("{failure}");
+    // A local cluster shows the log's last line, so no other thread may write after it.
+    let _log = io::stderr().lock();
+    let place = failure.place.as_ref().map(|place| format!("{place}: ")).unwrap_or_default();
+    eprintln!("{failure}\nerror: {place}{}", failure.message.lines().next().unwrap_or_default());
     exit(1)
 }
