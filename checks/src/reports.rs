@@ -1,7 +1,8 @@
 //! Stored reports, and the samples that the pages take from them.
 //!
-//! A file in `checks/reports` is a header, an empty line, and the output of one simulated run.
-//! `Bug` names a bug of the zoo. Without it, the command runs on the reference.
+//! A file in `checks/reports` is a header, an empty line, and the output of one command.
+//! `Bug` names a bug of the zoo. Without it, the command runs on the reference. `Edition` is for
+//! a part that the default edition lacks. The bug is then one of that edition's own.
 //!
 //! ```text
 //! Bug: votes-twice
@@ -15,6 +16,9 @@
 //! ```text
 //! <!-- report broken-rule: servers, events -3, what..again -->
 //! ```
+//!
+//! Comments cannot be nested. So if the block begins a hidden passage, the comment is directly
+//! above the passage's `<!-- only 2026`.
 //!
 //! To add a sample, write the header, the comment and an empty block, and run `make reports`.
 
@@ -36,6 +40,7 @@ const FENCE: &str = "```";
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StoredReport {
     pub name: String,
+    pub edition: Option<String>,
     pub bug: Option<String>,
     /// The arguments of make.
     pub arguments: String,
@@ -61,21 +66,28 @@ pub fn read_all() -> Result<Vec<StoredReport>, String> {
 impl StoredReport {
     pub fn parse(name: &str, text: &str) -> Result<StoredReport, String> {
         let (header, output) = text.split_once("\n\n").unwrap_or((text, ""));
+        let mut edition = None;
         let mut bug = None;
         let mut arguments = None;
         let mut screen = None;
         for line in header.lines() {
             match line.split_once(": ") {
+                Some(("Edition", name)) => edition = Some(name.to_owned()),
                 Some(("Bug", name)) => bug = Some(name.to_owned()),
                 Some(("Command", command)) => arguments = command.strip_prefix("make "),
                 Some(("Screen", size)) => screen = parse_screen(size),
-                _ => return Err(format!("unknown line {line:?}: use Bug, Command and Screen")),
+                _ => {
+                    return Err(format!(
+                        "unknown line {line:?}: use Edition, Bug, Command and Screen"
+                    ));
+                }
             }
         }
         let arguments = arguments.ok_or("the header needs a line such as `Command: make sim`")?;
         let (columns, rows) = screen.ok_or("the header needs a line such as `Screen: 80x24`")?;
         Ok(StoredReport {
             name: name.to_owned(),
+            edition,
             bug,
             arguments: arguments.to_owned(),
             columns,
@@ -92,9 +104,14 @@ impl StoredReport {
     /// The text of the file.
     pub fn text(&self) -> String {
         let StoredReport { arguments, columns, rows, output, .. } = self;
-        let bug = self.bug.as_ref().map(|bug| format!("Bug: {bug}\n")).unwrap_or_default();
-        format!("{bug}Command: make {arguments}\nScreen: {columns}x{rows}\n\n{output}")
+        let edition = optional_line("Edition", self.edition.as_deref());
+        let bug = optional_line("Bug", self.bug.as_deref());
+        format!("{edition}{bug}Command: make {arguments}\nScreen: {columns}x{rows}\n\n{output}")
     }
+}
+
+fn optional_line(field: &str, value: Option<&str>) -> String {
+    value.map(|value| format!("{field}: {value}\n")).unwrap_or_default()
 }
 
 fn parse_screen(size: &str) -> Option<(u16, u16)> {
@@ -107,14 +124,22 @@ pub fn is_marker(line: &str) -> bool {
     line.starts_with(MARKER)
 }
 
+/// Whether this line of a page opens a comment that hides a passage of another edition.
+pub fn begins_hidden_passage(line: &str) -> bool {
+    line.starts_with("<!-- only ") && !line.contains("-->")
+}
+
 /// Returns the text of a page, with each sample taken from its stored report.
 pub fn with_samples(page: &Source, stored: &[StoredReport]) -> Result<String, String> {
     let mut text = String::new();
-    let mut lines = (1..).zip(page.text.split_inclusive('\n'));
+    let mut lines = (1..).zip(page.text.split_inclusive('\n')).peekable();
     while let Some((number, line)) = lines.next() {
         text += line;
         if !is_marker(line) {
             continue;
+        }
+        if let Some((_, mark)) = lines.next_if(|(_, line)| begins_hidden_passage(line)) {
+            text += mark;
         }
         let no_block = || page.finding(number, "a block of code must follow this comment");
         let (_, opening) =

@@ -1,14 +1,16 @@
 //! Repeats the runs of the [stored reports](checks::reports), and compares or rewrites them.
 
-use super::CheckRun;
+use super::learners::patched;
+use super::{CheckRun, trees};
 use crate::places;
 use crate::problem::Problem;
 use checks::reports::excerpt::{begins_entry, has_label};
 use checks::reports::{self, REWRITE, StoredReport};
-use checks::tree::{replace_file, root, sources};
-use course::Course;
+use checks::tree::{read_text, replace_file, root, sources};
+use course::{Course, Edition};
+use handout::solutions::Sources;
 use handout::tree::Tree;
-use staff::work_tree::remove;
+use staff::work_tree::{WorkTree, remove};
 use staff::zoo::firing;
 use staff::zoo::patch::{Kind, Patch, Zoo};
 use staff::zoo::plant::Planter;
@@ -20,7 +22,7 @@ const SETTINGS: [&str; 4] = ["JOBS=1", "LC_ALL=C", "NO_COLOR=1", "RUST_BACKTRACE
 const NOISY_LABELS: [&str; 4] = ["picture", "files", "shrunk", "more"];
 
 /// Words of the lines that sum up a command or show its progress, in real time.
-const NOISY_WORDS: [&str; 3] = [" s of CPU", " scenarios of ", " tests done, "];
+const NOISY_WORDS: [&str; 4] = [" s of CPU", " scenarios of ", " tests done, ", " seeds done, "];
 
 /// Checks that each command still prints its stored report. Tidy compares the samples with these.
 pub(super) fn compare(check: &CheckRun) -> Result<(), Problem> {
@@ -53,14 +55,22 @@ pub(super) fn rewrite(check: &CheckRun) -> Result<(), Problem> {
 }
 
 /// Returns the reports with the output that their commands print now.
-fn repeat(course: &Course, stored: &[StoredReport]) -> Result<Vec<StoredReport>, String> {
+fn repeat(course: &Course, stored: &[StoredReport]) -> Result<Vec<StoredReport>, Problem> {
     let zoo = Zoo::read(course)?;
     let planter = places::planter(course)?;
     let mut repeated = Vec::new();
-    for report in stored {
-        println!("{}: make {}", report.name, report.arguments);
-        let output = run(report, &patches(&zoo, report)?, &planter)?;
-        repeated.push(StoredReport { output: without_noise(&output), ..report.clone() });
+    // Adjacent reports on the same code share a build.
+    for group in stored.chunk_by(|a, b| a.edition == b.edition && a.bug == b.bug) {
+        let first = &group[0];
+        let work_tree = match &first.edition {
+            None => plant_in_handout(&patches(&zoo, first)?, &planter)?,
+            Some(edition) => plant_in_clone(edition, first.bug.as_deref())?,
+        };
+        for report in group {
+            println!("{}: make {}", report.name, report.arguments);
+            let output = without_noise(&run(report, &work_tree)?);
+            repeated.push(StoredReport { output, ..report.clone() });
+        }
     }
     Ok(repeated)
 }
@@ -72,26 +82,57 @@ fn patches<'z>(zoo: &'z Zoo, report: &StoredReport) -> Result<Vec<&'z Patch>, St
     Ok(zoo.stack(bug, bug.bases.first().and_then(Option::as_deref)))
 }
 
-fn run(report: &StoredReport, patches: &[&Patch], planter: &Planter) -> Result<String, String> {
-    let work_tree =
-        planter.make(&without_counter(planter.tree(patches)?, planter.sources(patches)?))?;
+fn plant_in_handout(patches: &[&Patch], planter: &Planter) -> Result<WorkTree, String> {
+    planter.make(&without_counter(planter.tree(patches)?, planter.sources(patches)?))
+}
+
+/// A planter knows only the edition of this process, but a copy of this tree runs any edition.
+fn plant_in_clone(name: &str, bug: Option<&str>) -> Result<WorkTree, Problem> {
+    let edition = Edition::all(&root())?.into_iter().find(|edition| edition.name() == name);
+    let edition =
+        edition.ok_or_else(|| format!("a stored report has the unknown edition {name}"))?;
+    let mut files = trees::files_of(&root())?;
+    if let Some(bug) = bug {
+        let folder = root().join(edition.own(Kind::Bug.folder()));
+        let diff = read_text(&folder.join(format!("{bug}.patch")))?;
+        let mut sources = Sources::new();
+        for path in diff.lines().filter_map(|line| line.strip_prefix("--- a/")) {
+            sources.insert(path.into(), read_text(&root().join(path))?);
+        }
+        for (path, text) in patched(&sources, &diff)? {
+            files.insert(path, firing::without_calls(&text).into_bytes());
+        }
+    }
+    let work_tree = places::for_clone()?;
+    work_tree.replace(&files)?;
+    Ok(work_tree)
+}
+
+fn run(report: &StoredReport, work_tree: &WorkTree) -> Result<String, String> {
     // The runner's advice depends on the earlier runs that it remembers.
     remove(&work_tree.build.join("lab"))?;
+    remove(&work_tree.build.join("editions"))?;
+    let edition = report.edition.as_ref().map(|name| format!("EDITION={name}"));
     let screen = [format!("COLUMNS={}", report.columns), format!("LINES={}", report.rows)];
     let mut arguments: Vec<&str> = report.arguments.split_whitespace().chain(SETTINGS).collect();
-    arguments.extend(screen.iter().map(String::as_str));
+    arguments.extend(screen.iter().chain(&edition).map(String::as_str));
     let output = work_tree.make_output(&arguments)?;
     let printed = String::from_utf8_lossy(&output.stdout);
-    let has_warning = printed.lines().any(|line| has_label(line, "warning"));
-    let verdict = if report.bug.is_some() && !has_warning { "FAIL" } else { "PASS" };
-    if printed.lines().any(|line| has_label(line, verdict)) {
+    let label = required_label(report, &printed);
+    if printed.lines().any(|line| has_label(line, label)) {
         return Ok(printed.replace(&*work_tree.build.to_string_lossy(), "target"));
     }
     let errors = String::from_utf8_lossy(&output.stderr);
-    Err(format!(
-        "{}: the command must print {verdict}:\n{printed}{errors}",
-        report.path().display()
-    ))
+    Err(format!("{}: the command must print {label}:\n{printed}{errors}", report.path().display()))
+}
+
+/// Returns the label that shows that the command has worked: a verdict, or the heading of a log.
+fn required_label(report: &StoredReport, printed: &str) -> &'static str {
+    if has_label(&report.arguments, "log") {
+        return "seconds";
+    }
+    let has_warning = printed.lines().any(|line| has_label(line, "warning"));
+    if report.bug.is_some() && !has_warning { "FAIL" } else { "PASS" }
 }
 
 /// Replaces the sources of a planted tree with ones that do not count the bug's firings. The runner
@@ -105,16 +146,18 @@ fn without_counter(mut tree: Tree, sources: Tree) -> Tree {
 }
 
 /// Leaves out the entries that differ from machine to machine. The output of a failure begins with
-/// its scenario or its heading, because the lines above them show the progress in real time.
+/// what was shrunk or with its heading, because the lines above show the progress in real time.
 fn without_noise(output: &str) -> String {
     let mut text = String::new();
     let mut is_noise = false;
     let lines: Vec<&str> = output.lines().collect();
     let heading = lines.iter().rposition(|line| {
-        begins_entry(line) && (line.contains("  Test (") || line.ends_with(", simulated"))
+        let has_title = line.contains("  Test (") || line.contains("  Test: ");
+        begins_entry(line) && (has_title || line.ends_with(", simulated"))
     });
-    let scenario = lines.iter().rposition(|line| has_label(line, "scenario"));
-    for &line in &lines[scenario.into_iter().chain(heading).min().unwrap_or(0)..] {
+    let shrunk =
+        lines.iter().rposition(|line| has_label(line, "scenario") || has_label(line, "smaller"));
+    for &line in &lines[shrunk.into_iter().chain(heading).min().unwrap_or(0)..] {
         if begins_entry(line) {
             is_noise = line.starts_with(' ')
                 && NOISY_LABELS.iter().any(|label| has_label(line, label))
@@ -138,8 +181,27 @@ fn paths_and_real_times_are_left_out() {
     let output = "  seed     6\n  files    /a/long\n           /path/\n  what     lost\n\
                   0.3 s, 0.1 s of CPU, largest test process 9 MiB\n";
     assert_eq!(without_noise(output), "  seed     6\n  what     lost\n");
+    assert_eq!(without_noise("9/20 seeds done, 50 per minute, 0 failed\nPASS\n"), "PASS\n");
     let hunt = "0 scenarios, 0 per minute\nFAIL  a  Test (2A): b\n  shrunk   in 9 s\n\n";
     assert_eq!(without_noise(hunt), "FAIL  a  Test (2A): b\n");
+}
+
+#[test]
+fn the_result_of_shrinking_is_kept() {
+    let result = "  smaller  without preemptions\n\nFAIL  a  Test: b (3A)\n";
+    assert_eq!(without_noise(&format!("21 runs so far\n{result}")), result);
+}
+
+#[test]
+fn a_bug_must_fail_but_its_log_has_no_verdict() {
+    for (header, label) in [
+        ("Command: make sim", "PASS"),
+        ("Bug: b\nCommand: make sim", "FAIL"),
+        ("Bug: b\nCommand: make log SEED=0", "seconds"),
+    ] {
+        let report = StoredReport::parse("a", &format!("{header}\nScreen: 80x24"));
+        assert_eq!(required_label(&report.expect("a stored report"), ""), label);
+    }
 }
 
 #[test]

@@ -8,6 +8,7 @@
 //! | `what` | the entry that begins with these words |
 //! | `what..again` | both entries, and all between them |
 //! | `events -3` | the entry's first line, and its last three |
+//! | `test +1` | the entry, and one more line, such as the row below a table's heading |
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -58,13 +59,22 @@ fn lines_of_part(lines: &[&str], part: &str) -> Result<Vec<usize>, String> {
         }
         return Ok(range.collect());
     }
+    if let Some((label, count)) = part.rsplit_once(" +") {
+        let entry = entry(lines, label)?;
+        let following = (entry.end..lines.len()).take(parse_count(count)?);
+        return Ok(entry.chain(following).collect());
+    }
     let Some((label, count)) = part.rsplit_once(" -") else {
         return Ok(entry(lines, part)?.collect());
     };
-    let count: usize = count.parse().map_err(|_| format!("`{count}` is not a number of lines"))?;
+    let count = parse_count(count)?;
     let entry = entry(lines, label)?;
     let is_shown = |index: &usize| *index == entry.start || entry.end - index <= count;
     Ok(entry.clone().filter(is_shown).collect())
+}
+
+fn parse_count(count: &str) -> Result<usize, String> {
+    count.parse().map_err(|_| format!("`{count}` is not a number of lines"))
 }
 
 /// Returns the lines of the last entry that begins with these words.

@@ -33,7 +33,9 @@ fn an_excerpt_has_whole_entries_and_marks_its_gaps() {
     assert_eq!(shown("FAIL, what"), format!("FAIL  a  Test\n  ...\n{what}"));
     assert_eq!(shown("what..again"), format!("{what}  wrong    S0\n  again    make replay\n"));
     assert_eq!(shown("events -1"), "  events   newest last\n  ...\n 10.2000 * two\n");
-    for wrong in ["clue", "wha", "again..what", "events -x", "sentence"] {
+    assert_eq!(shown("what +1"), format!("{what}  wrong    S0\n"));
+    assert_eq!(shown("again +9"), shown("again"));
+    for wrong in ["clue", "what +x", "wha", "again..what", "events -x", "sentence"] {
         assert!(excerpt(OUTPUT, wrong).is_err(), "{wrong}");
     }
 }
@@ -47,6 +49,22 @@ fn only_the_marked_blocks_of_a_page_are_rewritten() {
     for broken in ["<!-- report a: wrong -->\ntext\n", "<!-- report a -->\n```\n```\n"] {
         assert!(with_samples(&Source::new("a.md", broken), &[stored()]).is_err(), "{broken}");
     }
+}
+
+#[test]
+fn a_sample_may_begin_a_hidden_passage() {
+    let page =
+        |sample| format!("<!-- report a: wrong -->\n<!-- only 2026\n```\n{sample}```\n-->\n");
+    let rewritten = with_samples(&Source::new("a.md", &page("stale\n")), &[stored()]);
+    assert_eq!(rewritten, Ok(page("  wrong    S0\n")));
+}
+
+#[test]
+fn a_header_may_name_an_edition() {
+    let text = format!("Edition: 2026\n{}", stored().text());
+    let report = StoredReport::parse("a", &text).expect("a stored report");
+    assert_eq!(report.edition.as_deref(), Some("2026"));
+    assert_eq!(report.text(), text);
 }
 
 #[test]

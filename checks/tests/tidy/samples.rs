@@ -30,7 +30,8 @@ fn false_samples(page: &Source, stored: &[StoredReport]) -> Vec<String> {
     let mut findings = Vec::new();
     for (fence, code) in page.code_blocks() {
         let is_output = code.iter().any(|line| OUTPUT.iter().any(|start| line.starts_with(start)));
-        let is_marked = lines[..fence - 1].last().is_some_and(|line| reports::is_marker(line));
+        let above = lines[..fence - 1].iter().rfind(|line| !reports::begins_hidden_passage(line));
+        let is_marked = above.is_some_and(|line| reports::is_marker(line));
         if is_output && !is_marked {
             let what = "this sample names no stored report: see checks/src/reports.rs";
             findings.push(page.finding(fence, what));
@@ -54,7 +55,10 @@ fn a_sample_that_was_typed_or_edited_is_found() {
     let stored = [StoredReport::parse("lost", text).expect("a stored report")];
     let found = |text: &str| false_samples(&Source::new("docs/a.md", text), &stored);
     assert_tidy(found("<!-- report lost: what -->\n```text\n  what     lost\n```\n"));
+    let hidden = "<!-- only 2026\n```text\n  what     lost\n```\n-->\n";
+    assert_tidy(found(&format!("<!-- report lost: what -->\n{hidden}")));
     for (page, line) in [
+        (hidden, 2),
         ("Text.\n```text\n  what     lost\n```\n", 2),
         ("<!-- report lost: what -->\n```text\n  what     found\n```\n", 3),
         ("<!-- report other: what -->\n```text\n  what     lost\n```\n", 1),
