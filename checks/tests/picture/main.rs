@@ -10,6 +10,7 @@ mod history;
 mod moving;
 mod ring;
 mod sample;
+mod service;
 mod sharded;
 mod unusual;
 

@@ -15,6 +15,7 @@ mod page;
 mod read;
 pub(crate) mod rows;
 mod run;
+mod service;
 mod shard_timeline;
 mod states;
 

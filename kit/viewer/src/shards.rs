@@ -65,6 +65,17 @@ pub(crate) enum ShardState {
     Deleted,
 }
 
+/// Returns the shard of a key, as the handout of the run's edition computes it, or `None` if the
+/// service has no shards. Only in the edition of 2026 do the names of groups begin with `G`.
+pub fn shard_of(header: &Header, key: &str) -> Option<usize> {
+    let [_, .., group] = header.groups.as_slice() else { return None };
+    if !group.name.starts_with('G') {
+        return Some(key.bytes().next().map_or(0, usize::from) % 10);
+    }
+    let add = |hash: u32, byte: u8| (hash ^ u32::from(byte)).wrapping_mul(16_777_619);
+    Some(key.bytes().fold(2_166_136_261, add) as usize % 12)
+}
+
 impl Shards {
     /// Creates the shards of a trace, before its first event.
     pub(crate) fn new(header: &Header) -> Shards {

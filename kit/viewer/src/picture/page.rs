@@ -35,7 +35,7 @@ const HTML: &str = include_str!("page/page.html");
 const STYLE: &str = concat!(include_str!("page/style.css"), include_str!("page/ring.css"));
 
 /// Each script comes after those that it needs.
-const SCRIPTS: [&str; 22] = [
+const SCRIPTS: [&str; 23] = [
     include_str!("page/data.js"),
     include_str!("page/past.js"),
     include_str!("page/rows.js"),
@@ -43,6 +43,7 @@ const SCRIPTS: [&str; 22] = [
     include_str!("page/lanes.js"),
     include_str!("page/messages.js"),
     include_str!("page/timeline.js"),
+    include_str!("page/labels.js"),
     include_str!("page/chart.js"),
     include_str!("page/paint.js"),
     include_str!("page/pointer.js"),
@@ -64,18 +65,27 @@ const SCRIPTS: [&str; 22] = [
 const GROUPS_STYLE: &str = include_str!("page/groups.css");
 const GROUPS_SCRIPT: &str = include_str!("page/groups.js");
 
+/// The parts that only a run with clients needs.
+const SERVICE_STYLE: &str = include_str!("page/service.css");
+const SERVICE_SCRIPT: &str = include_str!("page/service.js");
+
 pub fn page(title: &str, data: &Data<'_>) -> String {
     let json = serde_json::to_string(data).expect("cannot serialize the page's data");
     let (groups_style, groups_script) = match data.has_groups() {
         true => (GROUPS_STYLE, GROUPS_SCRIPT),
         false => ("", ""),
     };
+    let (service_style, service_script) = match data.runs.iter().any(PageRun::has_service) {
+        true => (SERVICE_STYLE, SERVICE_SCRIPT),
+        false => ("", ""),
+    };
     let [first @ .., start] = SCRIPTS;
+    let scripts = first.concat() + groups_script + service_script + start;
     // The data's element would end at the first `</script`, and `<!--` changes how it is parsed. A
     // string may contain either, so each `<` is escaped, which does not change the JSON value.
     HTML.replace("<!-- title -->", &title.replace('&', "&amp;").replace('<', "&lt;"))
-        .replace("<!-- style -->", &[STYLE, groups_style].concat())
-        .replace("<!-- scripts -->", &compact(&(first.concat() + groups_script + start)))
+        .replace("<!-- style -->", &compact(&[STYLE, groups_style, service_style].concat()))
+        .replace("<!-- scripts -->", &compact(&scripts))
         .replace("<!-- data -->", &json.replace('<', "\\u003c"))
 }
 

@@ -3,6 +3,7 @@
 use crate::picture::arrows::{self, Arrow};
 use crate::picture::film::Film;
 use crate::picture::rows::{self, Kind, Row};
+use crate::picture::service::Service;
 use crate::picture::shard_timeline::ShardTimeline;
 use crate::picture::states::{self, States};
 use crate::steps;
@@ -57,6 +58,8 @@ pub struct PageRun {
     /// The shards of a sharded service.
     #[serde(skip_serializing_if = "Option::is_none")]
     shards: Option<ShardTimeline>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    service: Option<Service>,
 }
 
 /// A list that contains each string only once.
@@ -83,6 +86,7 @@ impl PageRun {
         let header = &trace.header;
         let states = states::states(&all, &kept, header.servers);
         let shards = ShardTimeline::of(&all, &kept, header);
+        let service = Service::of(trace, &all, &kept);
         let (causes, rows) = kept_rows_with_causes(all, &kept);
         let (mut words, mut names) = (StringTable::default(), StringTable::default());
         let text = |row: &Row<'_>| {
@@ -114,11 +118,16 @@ impl PageRun {
             bars: bars(trace, &rows),
             film: Film::of(trace, &rows),
             shards,
+            service,
         }
     }
 
     pub fn has_groups(&self) -> bool {
         !self.groups.is_empty()
+    }
+
+    pub fn has_service(&self) -> bool {
+        self.service.is_some()
     }
 
     pub fn violation(&self) -> Option<String> {

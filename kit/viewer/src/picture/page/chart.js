@@ -122,13 +122,21 @@ class Chart {
     this.smallFont = `600 10px ${UI_FONT}`;
     this.hatch = hatch(this.context);
     drawHeads(this);
+    if (!this.width) return;
+    this.rowLabels = new RowLabels(this);
+    if (this.heightOf) this.relay(this.heightOf, this.cursor, false);
   }
 
   /** Lays the rows out again. `anchor` keeps its position on the screen. */
   relay(height, anchor = this.cursor, moves = true) {
     const y = this.middle(anchor);
     const before = this.rows.tops;
-    this.rows.lay(this.subject.times, height);
+    this.heightOf = height;
+    this.rows.lay(this.subject.times, (row) => {
+      const own = height(row);
+      const hasText = own > FOLDED && this.rowLabels;
+      return hasText ? own + this.rowLabels.extraPixels(row) / ROW_PIXELS : own;
+    });
     const after = this.rows.tops;
     const keep = () => { this.scroll += this.middle(anchor) - y; };
     cancelAnimationFrame(this.moving);

@@ -29,6 +29,8 @@ class Run {
     this.knowsApplied = data.states.some((state) => state.applied.some(([, index]) => index > 0));
     this.hasViews = data.kinds.includes("r");
     this.hasClients = data.kinds.includes("c");
+    this.service = data.service && new Service(this);
+    this.isServiceScenario = Boolean(data.service) && data.film.scenes.length > 0;
     this.states = data.states.map((state) => new ServerStates(state, this.servers));
     this.arrows = arrowsOf(this);
     this.begins = Int32Array.from(this.arrows, (arrow) => arrow.from);
@@ -51,6 +53,11 @@ class Run {
   /** If the first events are missing, a server may not have shown anything yet. */
   isUnseen(server, row) {
     return this.numbers[0] > 1 && !valueAt(this.states[server].term, row, 0);
+  }
+
+  /** Whether a group is a single server without Raft. */
+  isPlain({ first, count }) {
+    return this.hasClients && count === 1 && !valueAt(this.states[first].term, this.count, 0);
   }
 
   /** The rows that this row follows from. */

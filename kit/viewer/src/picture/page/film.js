@@ -9,6 +9,8 @@ const QUICK_FLIGHT_SECONDS = { h: 0.2, c: 0.05, p: 0.01 };
 const SCENE_SECONDS = 0.8;
 /** A comment describes the result of its step, so this rest comes at the step's end. */
 const COMMENT_SECONDS = 1.8;
+/** The rest after a client of a scenario has got an answer. */
+const ANSWER_SECONDS = 0.8;
 
 /** A message that never arrives flies this share of its way, and then stays for a moment. */
 const LOST_WAY = 0.45;
@@ -18,17 +20,22 @@ class Film {
     this.run = run;
     const { times, count } = run;
     const slowness = new Float64Array(count).fill(SLOW_MOTION);
+    // Following the Raft of every group would take minutes.
+    const skipped = run.isServiceScenario && run.groups.length > 1 ? "vehp" : "";
     for (const { kind, from, to } of run.arrows) {
+      if (skipped.includes(kind)) continue;
       const needed = flightSeconds(kind) / (times[to] - times[from]);
       if (needed <= SLOW_MOTION || needed === Infinity) continue;
       for (let row = from; row < to; row += 1) slowness[row] = Math.max(slowness[row], needed);
     }
     const scenes = new Set(run.data.film.scenes.map(([row]) => row));
+    const answers = new Set(run.service?.answers.map(({ returned }) => returned));
     /** The position of each row. */
     this.positions = new Float64Array(count);
     for (let row = 0; row + 1 < count; row += 1) {
       let length = (times[row + 1] - times[row]) * slowness[row];
       if (scenes.has(row)) length += SCENE_SECONDS;
+      if (scenes.size && answers.has(row)) length += ANSWER_SECONDS;
       if (scenes.has(row + 1) && run.sceneAt(row).comment) length += COMMENT_SECONDS;
       this.positions[row + 1] = this.positions[row] + length;
     }

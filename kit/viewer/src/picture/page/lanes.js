@@ -86,7 +86,8 @@ function drawBandLabels(chart, server) {
     const words = bandWords(band, room);
     if (end - y < 8 || words === before || !hasRoom(chart, band)) continue;
     before = words;
-    chart.label(words, x + BAND_WIDTHS[band.role] / 2 + 3, y, colors.ink);
+    const rightmost = chart.textX - 2 - context.measureText(words).width;
+    chart.label(words, Math.min(rightmost, x + BAND_WIDTHS[band.role] / 2 + 3), y, colors.ink);
   }
 }
 
@@ -119,7 +120,7 @@ function drawNetwork(chart) {
     context.rotate(Math.PI / 2);
     context.font = chart.smallFont;
     context.textAlign = "left";
-    if (end - top > 60) context.fillText(name, 0, 0);
+    if (end - Math.max(top, 0) > context.measureText(name).width + 6) context.fillText(name, 0, 0);
     context.restore();
   }
 }

@@ -85,6 +85,7 @@ const page = {
     // The table comes first. It measures its panel, which is slow after any change of the page.
     showState(this.byId("state"), subject, chart.cursor, this.player.group);
     showEvent(this.byId("event"), subject, chart.cursor);
+    this.byId("service").replaceChildren(...subject.service?.tablesAt(chart.cursor) ?? []);
   },
 
   /** If there are two runs, shows only their states, because there is no room for more. */
@@ -158,7 +159,8 @@ function aboutRun(run, hasPassed) {
   const { seed, simulated } = run.data;
   const groups = run.groups.length > 1 ? ` in ${run.groups.length} groups` : "";
   const mode = simulated ? "simulated" : "real threads";
-  return `seed ${seed} · ${run.servers} servers${groups} · ${mode}${hasPassed ? " · passed" : ""}`;
+  const servers = run.servers === 1 ? "1 server" : `${run.servers} servers`;
+  return `seed ${seed} · ${servers}${groups} · ${mode}${hasPassed ? " · passed" : ""}`;
 }
 
 function headline(data, run) {

@@ -41,16 +41,19 @@ function wordedRows(chart) {
     if (row === cursor && rows.heights[row]) level = LEVEL.cursor;
     if (!level) continue;
     const height = rows.heights[row];
-    if (level === LEVEL.plain && height * zoom < TEXT_PIXELS - 1) level = LEVEL.time;
+    if (level === LEVEL.plain && Math.min(1, height) * zoom < TEXT_PIXELS - 1) level = LEVEL.time;
     const y = (rows.tops[row] + height / 2) * zoom - scroll;
+    // How far the first and the last line are from the middle of the row.
+    const reach = level === LEVEL.time ? 0 : chart.rowLabels.extraPixels(row) / 2;
+    const distance = (other) => y - reach - other.y - other.reach;
     let last = chosen.at(-1);
     // A less important row that is too close gives way.
-    while (last && y - last.y < TEXT_PIXELS && last.level < level) {
+    while (last && distance(last) < TEXT_PIXELS && last.level < level) {
       chosen.pop();
       last = chosen.at(-1);
     }
     const room = level === LEVEL.time ? TIME_PIXELS : TEXT_PIXELS;
-    if (!last || y - last.y >= room) chosen.push({ row, y, level });
+    if (!last || distance(last) >= room) chosen.push({ row, y, level, reach });
   }
   return chosen;
 }
@@ -67,7 +70,7 @@ function levelOf(chart, row) {
 
 /** Paints the text of a row, and its time if that differs from the previous row's. Returns the
  * time. */
-function paintRow(chart, { row, y, level }, before) {
+function paintRow(chart, { row, y, level, reach }, before) {
   const { context, subject } = chart;
   const isBright = !chart.past || chart.isLit(row) || row === chart.cursor;
   context.textBaseline = "middle";
@@ -76,15 +79,14 @@ function paintRow(chart, { row, y, level }, before) {
   context.textAlign = "right";
   const time = subject.clock(row, chart.timeX < 50);
   if (time !== before) context.fillText(time, chart.timeX - 6, y + 0.5);
-  const room = chart.width - chart.textX - 8;
-  if (level === LEVEL.time || room < 40) return time;
+  if (level === LEVEL.time) return time;
   context.textAlign = "left";
-  context.fillStyle = wordColor(subject.kind(row), isBright);
-  // If there is little room, only the arrow shows who sends to whom.
-  const comment = subject.commentAt?.(row);
-  const whole = comment ? `${subject.text(row)}  # ${comment}` : subject.text(row);
-  const text = room > 200 ? whole : whole.replace(/^.{1,12} → [\w.]+( \d+)? /, "");
-  context.fillText(shortened(chart, text, room), chart.textX, y + 0.5);
+  const isWrong = row === subject.service?.wrong?.returned;
+  context.fillStyle = isWrong ? colors.bad : wordColor(subject.kind(row), isBright);
+  chart.rowLabels.lines(row).forEach((line, at) => {
+    const x = chart.textX + (at ? INDENT_PIXELS : 0);
+    context.fillText(line, x, y - reach + at * TEXT_PIXELS + 0.5);
+  });
   return time;
 }
 
@@ -93,17 +95,4 @@ function wordColor(kind, isBright) {
   if (!isBright) return colors.soft;
   if (kind === "k") return colors.good;
   return colors.ink;
-}
-
-/** As much of a string as there is room for. */
-function shortened(chart, text, width) {
-  const { context } = chart;
-  if (context.measureText(text).width <= width) return text;
-  let [low, high] = [0, text.length];
-  while (low < high) {
-    const middle = (low + high + 1) >> 1;
-    if (context.measureText(`${text.slice(0, middle)}…`).width <= width) low = middle;
-    else high = middle - 1;
-  }
-  return `${text.slice(0, low).trimEnd()}…`;
 }

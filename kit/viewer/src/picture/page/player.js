@@ -54,11 +54,16 @@ class Player {
 
   play() {
     const { view, film, page } = this;
+    const { isServiceScenario, service } = view.subject;
+    // The page has opened at the failure, but the reader has yet to see what the clients did.
+    if (isServiceScenario && view.chart.past && view.chart.cursor === view.openedAt) view.go(0);
     if (view.chart.past) view.choose(null);
     const story = film.positions[view.epilogue] ?? film.length;
     if (this.position === story || this.position >= film.length) view.go(0);
-    // The film stops at a broken rule, so that the reader can predict the harm.
-    const stops = [film.positions[page.data.broken], story];
+    // The film stops at a broken rule, so that the reader can predict the harm, and at a wrong
+    // answer, which the test may notice much later.
+    const rows = [page.data.broken, service?.wrong?.returned];
+    const stops = [...rows.map((row) => film.positions[row]), story];
     const end = stops.find((stop) => this.position < stop) ?? film.length;
     let before;
     const frame = (now) => {
@@ -67,7 +72,7 @@ class Player {
       this.playing = requestAnimationFrame(frame);
       this.seek(Math.min(end, this.position + seconds * page.byId("speed").value));
       if (this.position !== end) return;
-      if (end === stops[0]) this.seek(end, page.data.broken);
+      this.seek(end, rows[stops.indexOf(end)]);
       this.toggle();
     };
     this.playing = requestAnimationFrame(frame);
@@ -81,6 +86,7 @@ class Player {
     this.playing = 0;
     this.page.byId("play").textContent = "Play";
     this.page.byId("event").ariaLive = "polite";
+    this.page.byId("event").style.minHeight = "";
   }
 
   changeSpeed(by) {
@@ -94,6 +100,9 @@ class Player {
     if (row !== chart.cursor || this.group !== this.drawnGroup) {
       chart.cursor = row;
       chart.reveal(row);
+      // While the film plays, the event's box never shrinks, so that the ring stays in its place.
+      const box = this.page.byId("event");
+      if (this.playing) box.style.minHeight = `${box.offsetHeight}px`;
       this.page.showRow(this.view);
     }
     this.draw();

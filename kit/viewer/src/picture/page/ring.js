@@ -43,13 +43,16 @@ function seatOf(run, group, at, row) {
   const { up, connected, term, role } = valueAt(run.states[number].bands, row);
   const angle = (2 * Math.PI * at) / group.count;
   const known = run.isUnseen(number, row) ? "unknown" : ROLES[role];
+  const isPlain = run.isPlain(group);
+  const title = isPlain ? "server" : known;
   return {
     number,
+    isPlain,
     name: run.castName(number, row),
     x: RING.x + RING.across * Math.sin(angle),
     y: RING.y - RING.down * Math.cos(angle),
     term,
-    role: up ? known : "crashed",
+    role: up ? title : "crashed",
     isAway: !up || !connected,
   };
 }
@@ -83,7 +86,8 @@ function along(from, to, share, aside) {
   return `${from.x + x * ahead - y * aside},${from.y + y * ahead + x * aside}`;
 }
 
-function serverShape({ number, name, x, y, term, role, isAway }, timerLeft) {
+function serverShape({ number, name, x, y, term, role, isAway, isPlain }, timerLeft) {
+  const inside = role === "unknown" ? "?" : `t${term}`;
   const side = x < RING.x - 1 ? "left" : "right";
   const beside = (TIMER_RADIUS + 5) * (side === "left" ? -1 : 1);
   // The words of the top server stay above its links.
@@ -93,7 +97,7 @@ function serverShape({ number, name, x, y, term, role, isAway }, timerLeft) {
   const made = shape("g",
     { class: `server ${role} ${termClass(term)}`, transform: `translate(${x},${y})` },
     shape("circle", { class: "body", r: SERVER_RADIUS }),
-    shape("text", { class: "number" }, role === "unknown" ? "?" : `t${term}`),
+    shape("text", { class: "number" }, isPlain ? "" : inside),
     line("name", 0, name),
     line("role", 1, role),
     line("away", 2, isAway && role !== "crashed" ? "disconnected" : ""));

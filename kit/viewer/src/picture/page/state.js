@@ -26,9 +26,10 @@ function showEvent(panel, run, row) {
   // The title of the page already shows this text.
   const ending = page.data.commentary.harm ? "The harm" : "The failure";
   const text = run.kind(row) === "x" && row === run.count - 1 ? ending : first;
+  const isBad = "xw".includes(run.kind(row)) || row === run.service?.wrong?.returned;
   panel.replaceChildren(
     element("p", "about", about.filter(Boolean).join(" · ")),
-    element("p", "xw".includes(run.kind(row)) ? "text bad" : "text", text),
+    element("p", isBad ? "text bad" : "text", text),
     more.length ? element("pre", "", more.join("\n")) : "");
 }
 
@@ -37,7 +38,9 @@ function showState(panel, run, row, first = run.groups[0]) {
   // A violation changes nothing, so the event just before it is of interest.
   const at = run.kind(row) === "x" ? Math.max(0, ...run.causes(row)) || row : row;
   const width = panel.clientWidth - TABLE_PIXELS - (run.sceneAt(row) ? LETTER_PIXELS : 0);
-  const groups = [first, ...run.groups.filter((group) => group !== first)];
+  const groups = [first, ...run.groups.filter((group) => group !== first)]
+    .filter((group) => !run.isPlain(group));
+  if (!groups.length) return panel.replaceChildren();
   panel.replaceChildren(
     ...run.shardsAt?.(row, at) ?? [],
     element("h2", "", run.hasViews ? "State of the servers, from your view"

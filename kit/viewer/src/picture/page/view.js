@@ -23,6 +23,10 @@ class View {
     const heartbeats = subject.data.kinds?.split("h").length - 1;
     if (heartbeats > FEW_HEARTBEATS) this.hiddenKinds.add("h");
     this.hiddenKinds.add("p");
+    // The scenario of a service is about its clients, so Raft's details begin hidden.
+    if (subject.isServiceScenario) {
+      for (const kind of subject.groups.length > 1 ? "hrdve" : "hrd") this.hiddenKinds.add(kind);
+    }
   }
 
   /** Shows the rows that pass the filters. */
@@ -55,7 +59,7 @@ class View {
   go(row) {
     const { chart } = this;
     chart.cursor = row;
-    if (!chart.shows(row) && !chart.isLit(row)) this.lay(false);
+    if (chart.rows.heights[row] <= FOLDED) this.lay(false);
     chart.reveal(row);
     this.page.show(this);
   }
@@ -112,6 +116,7 @@ class View {
     if (!opensAtCause) return;
     if (this.story?.length) this.showStory();
     else this.choose(this.opens ?? this.failure);
+    this.openedAt = chart.cursor;
     chart.reveal(chart.cursor);
   }
 
