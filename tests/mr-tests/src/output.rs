@@ -67,17 +67,30 @@ pub fn check_output(
     let expected = Expected { keys, reduces, inputs: inputs.iter().cloned().collect() };
     let mut files = Files::default();
     let names = folder.list().map_err(|error| format!("cannot list the folder: {error}"))?;
-    let (outputs, others): (Vec<_>, Vec<_>) = names.iter().partition(|it| expected.counts(it));
-    // The other files may be large, and matter only for a message.
-    for names in [outputs, others] {
-        for name in names {
-            files.add(name, &folder.read(name).unwrap_or_default());
-        }
-        if expected.compare(&files).is_none() {
-            return Ok(());
-        }
+    let outputs = names.iter().filter(|name| expected.counts(name));
+    let read = |name: &String| folder.read(name).unwrap_or_default();
+    let texts =
+        Vec::from_iter(outputs.map(|name| String::from_utf8_lossy(&read(name)).into_owned()));
+    if has_same_lines(&texts, lines) {
+        return Ok(());
     }
-    expected.compare(&files).map_or(Ok(()), |wrong| Err(wrong.what))
+    // The other files may be large, and matter only for this message.
+    for name in &names {
+        files.add(name, &read(name));
+    }
+    let shared_line =
+        || String::from("several keys have the same line, but the output has it once");
+    Err(expected.compare(&files).map_or_else(shared_line, |wrong| wrong.what))
+}
+
+/// In a student's own application, two keys may have the same line.
+fn has_same_lines(texts: &[String], lines: &BTreeMap<String, String>) -> bool {
+    let found = texts.iter().flat_map(|text| text.lines()).filter(|line| !line.is_empty());
+    let mut found = Vec::from_iter(found);
+    let mut expected = Vec::from_iter(lines.values());
+    found.sort_unstable();
+    expected.sort_unstable();
+    found == expected
 }
 
 impl Expected {
@@ -303,4 +316,11 @@ mod tests {
         let problem = problem(&[("mr-0-1", "b 1 text-0")]).unwrap();
         assert!(problem.ends_with("There is no mr-out-0 and no mr-out-1"), "{problem}");
     }
+}
+
+#[test]
+fn a_line_of_two_keys_must_be_there_twice() {
+    let lines = BTreeMap::from(["a", "a b"].map(|key| (key.into(), String::from("a b c"))));
+    let fits = |count| has_same_lines(&vec![String::from("a b c\n"); count], &lines);
+    assert_eq!([1, 2, 3].map(fits), [false, true, false]);
 }
