@@ -17,7 +17,8 @@ pub fn all_warnings(workspace: &Path) -> String {
     if findings.is_empty() {
         return String::new();
     }
-    format!("\n{}{}", heading(&findings), findings.iter().map(line).collect::<String>())
+    let lines: String = findings.iter().map(line).collect();
+    format!("\n{}{lines}{}", heading(&findings), remedy(&findings))
 }
 
 /// Lists the first warnings, and counts the others. The text is empty if there are none.
@@ -27,7 +28,10 @@ pub fn first_warnings(findings: &[Finding]) -> String {
         let more = lines.split_off(SUMMARY_LINES - 1).len();
         lines.push(format!("  ... and {more} more; `{MAKE} next` lists all\n"));
     }
-    if lines.is_empty() { String::new() } else { heading(findings).to_owned() + &lines.concat() }
+    if lines.is_empty() {
+        return String::new();
+    }
+    heading(findings).to_owned() + &lines.concat() + remedy(findings)
 }
 
 fn heading(findings: &[Finding]) -> &'static str {
@@ -41,6 +45,19 @@ fn line(Finding { file, line, problem }: &Finding) -> String {
     let line = line.map(|line| format!(":{line}")).unwrap_or_default();
     let file = with_slashes(file);
     format!("  {}\n", printable(&format!("{}{line}: {}", file.display(), describe(problem).1)))
+}
+
+/// Returns further lines for a habit from Go that also fails the tests.
+fn remedy(findings: &[Finding]) -> &'static str {
+    let is_process_of_worker = |finding: &Finding| {
+        let Problem::Hidden(path) = &finding.problem else { return false };
+        path.starts_with("std::process") && finding.file.starts_with("mr")
+    };
+    if !findings.iter().any(is_process_of_worker) {
+        return "";
+    }
+    "  All workers are threads of one process, so std::process can also fail a test.\n  \
+     To end a worker, return from `worker`. For an id, use a random number.\n"
 }
 
 /// Returns the stable id of a problem, and a sentence about it.
@@ -97,4 +114,16 @@ fn a_summary_has_at_most_four_lines_of_warnings() {
          a.rs:1: unsafe is not allowed\n  a.rs:2: unsafe is not allowed\n  \
          ... and 2 more; `make next` lists all\n"
     );
+}
+
+#[test]
+fn a_worker_that_uses_its_process_gets_the_remedy() {
+    let has_remedy = |file: &str, path: &'static str| {
+        let finding =
+            Finding { file: file.into(), line: None, problem: Problem::Hidden(path.into()) };
+        first_warnings(&[finding]).contains("return from `worker`")
+    };
+    assert!(has_remedy("mr/src/worker.rs", "std::process"));
+    assert!(!has_remedy("mr/src/worker.rs", "std::fs"));
+    assert!(!has_remedy("raft/src/lib.rs", "std::process"));
 }
