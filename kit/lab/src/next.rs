@@ -62,7 +62,7 @@ pub fn next(course: &Course, position: &Position) -> String {
         text += &(paragraph("also", &what) + &ways(&[(&clippy, &effect)]));
     }
     if has_passed {
-        text += &films(course, position.part);
+        text += &experiments(course, position.part);
     }
     if position.need == Need::Nothing {
         text.extend(real_run(course, position.part).map(RealRun::offer));
@@ -126,16 +126,16 @@ fn unfinished_below(course: &Course, part: &Part, open: &[Task]) -> String {
     paragraph("note", &note)
 }
 
-/// Offers the films of a part, if it has any.
-fn films(course: &Course, part: &Part) -> String {
-    let Some(first) = course.examples(part).and_then(|films| films.tests.first()) else {
-        return String::new();
-    };
+/// Offers the experiments of a part, and its films if it has any.
+fn experiments(course: &Course, part: &Part) -> String {
     let page = path_of_page(part);
     let what = say!(
         "optional: see what the rules prevent, with \"Break it\" in {page}",
         "可选：看看这些规则防止了什么，见 {page} 的“故意改错”"
     );
+    let Some(first) = course.examples(part).and_then(|films| films.tests.first()) else {
+        return paragraph("also", &what);
+    };
     let command = format!("{MAKE} picture TEST={}", first.name);
     paragraph("film", &what)
         + &ways(&[(&command, &say!("draws one as a film", "画出其中一部影片"))])

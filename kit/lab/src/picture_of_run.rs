@@ -10,7 +10,7 @@ use crate::picture::{commentary, page_of, write};
 use crate::run::origin::Origin;
 use crate::text::wrapped;
 use crate::{step_notes, user_files};
-use course::{Course, Run, RunVerdict, root};
+use course::{CauseId, Course, Run, RunVerdict, Statement, root};
 use film::Sequel;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
@@ -51,24 +51,24 @@ pub fn picture(course: &Course, path: &Path) -> Result<PathBuf, CommandError> {
     picture.notes = (picture.trace.as_mut())
         .and_then(|trace| step_notes::of(trace, &page.with_file_name(""), &sources));
     if let (Some(origin), Some(run)) = (&origin, &run)
-        && film::can_play_on(origin, run)
-        && let Err(error) = add_harm(course, &mut picture, origin, folder, run)
-    {
-        if matches!(error.exit, Exit::Interrupted(_)) {
-            return Err(error);
-        }
-        eprintln!("warning: the film ends at the failure: {}", error.message);
-    }
-    if let (Some(origin), Some(run)) = (&origin, &run)
         && origin.test.scenario.is_some()
     {
-        eprint!("{}", summary_of_film(&picture, origin, run));
+        let played_on = match add_harm(course, &mut picture, origin, folder, run) {
+            Ok(played_on) => played_on,
+            Err(error) if matches!(error.exit, Exit::Interrupted(_)) => return Err(error),
+            Err(error) => {
+                eprintln!("warning: the film ends at the failure: {}", error.message);
+                None
+            }
+        };
+        let answers = wrong_answers(played_on.as_ref().unwrap_or(run));
+        eprint!("{}", summary_of_film(&picture, origin, run, &answers));
     }
     write(picture, path)
 }
 
 /// Says how a film ends, because the terminal may have no browser.
-fn summary_of_film(picture: &Picture, origin: &Origin, run: &Run) -> String {
+fn summary_of_film(picture: &Picture, origin: &Origin, run: &Run, answers: &str) -> String {
     let mut text = format!("{}  {}, seed {}\n", run.word(), origin.test.name, run.seed);
     let commentary = &picture.commentary;
     let harm = commentary.harm.as_ref().map(|harm| &harm.what);
@@ -76,28 +76,42 @@ fn summary_of_film(picture: &Picture, origin: &Origin, run: &Run) -> String {
         let lines = words.into_iter().flat_map(|it| wrapped(it, 80, [label, "        "]));
         text.extend(lines.map(|line| line + "\n"));
     }
+    text += answers;
     text + &say!(
         "Open this page in a browser, and press Play:\n",
         "在浏览器里打开这个页面，然后按 Play：\n"
     )
 }
 
+/// Returns the checker's lines with the values that the clients got, if they are not linearizable.
+fn wrong_answers(run: &Run) -> String {
+    let failure = run.failed_at.as_ref().filter(|_| run.failure_cause().is(CauseId::Linearizable));
+    let lines = failure.into_iter().flat_map(|failure| failure.shown_by.lines());
+    let rows = lines.flat_map(|line| wrapped(&commentary::shortened(line), 80, ["  ", "      "]));
+    rows.map(|row| row + "\n").collect()
+}
+
 /// Replaces the events of a failed scenario with those of its film, if the film shows a harm.
+/// Returns the run that has ended in this harm.
 fn add_harm(
     course: &Course,
     picture: &mut Picture,
     origin: &Origin,
     folder: &Path,
     run: &Run,
-) -> Result<(), CommandError> {
-    let Some(failed) = &mut picture.trace else { return Ok(()) };
+) -> Result<Option<Run>, CommandError> {
+    let Some(failed) = picture.trace.as_mut().filter(|_| film::can_play_on(origin, run)) else {
+        return Ok(None);
+    };
     match film::play_on(course, origin, folder, run, failed)? {
-        Sequel::Harm(mut film, what) => {
+        Sequel::Harm(mut film, played_on) => {
+            let what = Statement::of(&played_on).map(|what| what.to_string()).unwrap_or_default();
             picture.notes = step_notes::of_film(failed, &mut film, folder, root());
             picture.trace = Some(*film);
             let rule_broken_at = film::time_of_failure(run);
             picture.commentary.harm =
                 Some(Harm { what: commentary::shortened(&what), rule_broken_at });
+            return Ok(Some(*played_on));
         }
         Sequel::NoHarm => {
             picture.commentary.warning = Some(say!(
@@ -107,7 +121,7 @@ fn add_harm(
         }
         Sequel::Unknown => {}
     }
-    Ok(())
+    Ok(None)
 }
 
 /// Whether a file is none of those that can be drawn directly: events, or the view of a history.

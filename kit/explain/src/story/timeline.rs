@@ -162,16 +162,8 @@ impl<'t> Timeline<'t> {
         self.groups.iter().position(|(name, _)| name.trim_start_matches('G').parse() == Ok(id))
     }
 
-    /// Returns the shard of a key, as the handout of the run's edition computes it. Only in
-    /// the edition of 2026 do the names of groups begin with a letter.
     pub fn shard_of(&self, key: &str) -> Option<usize> {
-        let mut bytes = key.bytes();
-        let (name, _) = self.groups.last().filter(|_| self.is_sharded())?;
-        if !name.starts_with('G') {
-            return Some(bytes.next().map_or(0, usize::from) % 10);
-        }
-        let add = |hash: u32, byte: u8| (hash ^ u32::from(byte)).wrapping_mul(16_777_619);
-        Some(bytes.fold(2_166_136_261, add) as usize % 12)
+        viewer::shard_of(&self.trace.header, key)
     }
 }
 

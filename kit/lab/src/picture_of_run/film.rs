@@ -15,12 +15,13 @@ use course::{CauseId, ChoicesFile, Course, Mode, Role, Run, RunVerdict, Seeds, T
 use std::path::Path;
 use std::slice::from_ref;
 use std::time::Duration;
+use trace::EventKind;
 use trace::file::{self, AnnotatedTrace};
 
 /// What follows a broken rule.
 pub enum Sequel {
     /// The events up to the harm, and the failure that it is.
-    Harm(Box<AnnotatedTrace>, String),
+    Harm(Box<AnnotatedTrace>, Box<Run>),
     NoHarm,
     /// The run ends at the same failure, or has gone another way before it.
     Unknown,
@@ -69,10 +70,7 @@ pub fn play_on(
     } else if result.verdict == RunVerdict::Pass {
         Sequel::NoHarm
     } else if result.failed_at.is_some() && result.what != run.what {
-        Sequel::Harm(
-            Box::new(film),
-            course::Statement::of(&result).map(|it| it.to_string()).unwrap_or_default(),
-        )
+        Sequel::Harm(Box::new(film), Box::new(result))
     } else {
         Sequel::Unknown
     })
@@ -82,8 +80,11 @@ pub fn time_of_failure(run: &Run) -> Duration {
     Duration::from_secs_f64(run.failed_at.as_ref().map_or(0.0, |failed| failed.seconds))
 }
 
-/// Whether two runs have the same events before this time.
+/// Whether two runs have the same events before this time, or before the broken rule. A film marks
+/// that at once, but other threads may run before a test fails.
 fn begins_like(film: &AnnotatedTrace, failed: &AnnotatedTrace, end: Duration) -> bool {
     let count = failed.events.partition_point(|event| event.at < end);
-    film.events.starts_with(&failed.events[..count])
+    let mark =
+        film.events.iter().position(|event| matches!(event.what, EventKind::Violated { .. }));
+    film.events.starts_with(&failed.events[..count.min(mark.unwrap_or(count))])
 }

@@ -98,6 +98,10 @@ fn never_effective_steps(test: &TestResults) -> Option<String> {
     let file = test.selected().test.scenario.as_ref()?;
     let scenario = scenario_files::read(file).ok()?;
     let mut steps = scenario.steps.iter().zip(1..).collect::<Vec<_>>();
+    if test.selected().part.has_examples() {
+        // The guide asks for a change of members that a correct leader refuses.
+        steps.retain(|(step, _)| !matches!(step, AnyStep::Step(Step::Remove { .. })));
+    }
     for run in &test.runs {
         let passed = playback(run).filter(|_| run.verdict == RunVerdict::Pass)?;
         let missed: SortedSet<&usize> = passed.steps_without_effect.iter().collect();
