@@ -230,3 +230,22 @@ fn what_takes_long_says_so_while_it_runs() {
     let (_, printed, said) = run(&directory, "--seconds 3 --steps 4000000000 hard");
     assert!(said.contains("still checking hard after"), "{printed}{said}");
 }
+
+#[test]
+fn the_histories_of_the_guide_get_the_verdicts_of_its_answers() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+    for page in ["docs/linearizability.md", "docs/zh/linearizability.md"] {
+        let page = fs::read_to_string(root.join(page)).unwrap();
+        let exercises: Vec<&str> = page.split("`make linear FILE=").skip(1).collect();
+        assert_eq!(exercises.len(), fs::read_dir(root.join("docs/histories")).unwrap().count());
+        for exercise in exercises {
+            let spans: Vec<&str> = exercise.split('`').step_by(2).collect();
+            let mut linear = Command::new(env!("CARGO_BIN_EXE_linear"));
+            let code = linear.arg(root.join(spans[0])).output().unwrap().status.code();
+            assert!(
+                matches!((spans[1], code), ("ok", Some(0)) | ("illegal", Some(1))),
+                "{exercise}"
+            );
+        }
+    }
+}

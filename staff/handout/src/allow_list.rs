@@ -48,7 +48,11 @@ pub fn is_known(path: &Path, is_folder: bool) -> bool {
         ["docs", "book.toml" | "help.txt" | "help-all.txt" | "pictures" | "scenarios" | "zh"] => {
             true
         }
-        ["docs", "scenarios", name] => name.starts_with("paper-") && is_file(&["txt"]),
+        ["docs", "scenarios", name] => {
+            (name.starts_with("paper-") || name.starts_with("lesson-")) && is_file(&["txt"])
+        }
+        ["docs", "histories"] => true,
+        ["docs", "histories", name] => name.starts_with("history-") && is_file(&["jsonl"]),
         ["docs", _] | ["docs", "zh", _] => is_file(&["md"]),
         ["docs", "pictures", _] => is_file(&PICTURE_EXTENSIONS),
         ["kit", "explain", "catalogue", ..] => is_folder || is_file(&["toml"]),

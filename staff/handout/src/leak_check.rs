@@ -98,7 +98,9 @@ impl SolutionLines {
         if self.given_lines.contains(without_comment_marker(line)) {
             return false;
         }
-        let after_separators = line.match_indices([' ', '`', '"', '>']).map(|(at, _)| at + 1);
+        // Chinese has no blank before a quotation.
+        let is_separator = |sign: char| " `\">".contains(sign) || !sign.is_ascii();
+        let after_separators = line.match_indices(is_separator).map(|(at, sign)| at + sign.len());
         [0].into_iter().chain(after_separators).any(|at| self.begins_with_secret(&line[at..], open))
     }
 

@@ -40,6 +40,16 @@ fn a_line_of_an_open_solution_is_told_with_its_place() {
 }
 
 #[test]
+fn a_folded_answer_hides_no_leak() {
+    for answer in ["CODE", "\n\n   Write `CODE`.\n\n", "\n   ```rust\n   CODE\n   ```\n", "：CODE"]
+    {
+        let answer = answer.replace("CODE", VOTED);
+        let page = format!("1. Why?\n   <details><summary>Answer</summary>{answer}</details>\n");
+        assert_eq!(leaks(SOURCE, "docs/zh/2a.md", &page, &["2A"]).len(), 1, "{page}");
+    }
+}
+
+#[test]
 fn a_line_is_a_leak_where_it_gives_an_open_solution_away() {
     let persist = "self.persist(&self.shared.persister_of_this_life);";
     let comment = "/// Nobody else gets the vote of this term.";
