@@ -7,6 +7,7 @@
 mod answers;
 mod compatibility;
 mod editions;
+mod experiments;
 mod failure_path;
 mod grading;
 mod hunts;

@@ -99,7 +99,7 @@ pub fn solution(skeleton: &Sources, learner: &str, edition: &Edition) -> Result<
 }
 
 /// Returns the sources after the learner's own work on a step.
-fn after_step(
+pub fn after_step(
     before: &Sources,
     learner: &str,
     part: &Part,
@@ -113,6 +113,12 @@ fn after_step(
     let diff: String =
         rest.split_inclusive('\n').take_while(|line| !line.starts_with('#')).collect();
     patched(before, &diff).map_err(|problem| problem.at(&place))
+}
+
+/// Whether a source fits both editions. The steps' tests are named after one edition's parts.
+pub fn is_shared(path: &Path) -> bool {
+    let is_of_steps = path.with_extension("").iter().any(|name| name == "steps");
+    (path.starts_with("raft") || path.starts_with("rsm")) && !is_of_steps
 }
 
 pub fn patched(before: &Sources, diff: &str) -> Result<Sources, Problem> {

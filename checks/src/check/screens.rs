@@ -5,7 +5,7 @@
 
 use super::CheckRun;
 use super::learner_tree::{LearnerTree, edition_named};
-use super::learners::{patched, solution};
+use super::learners::{is_shared, patched, solution};
 use super::programs::{cannot_start, empty_folder};
 use crate::problem::Problem;
 use checks::reports::excerpt::has_label;
@@ -74,12 +74,6 @@ pub fn planted_trees() -> Result<[(&'static str, Tree); 2], Problem> {
     let mut second = solution(&tree.sources, "second", edition)?;
     second.extend(shared);
     Ok([("2023", of_2023), ("2026", plant(tree, &second, "second-2026.patch")?)])
-}
-
-/// Whether a source fits both editions. The steps' tests are named after one edition's parts.
-fn is_shared(path: &Path) -> bool {
-    let is_of_steps = path.with_extension("").iter().any(|name| name == "steps");
-    (path.starts_with("raft") || path.starts_with("rsm")) && !is_of_steps
 }
 
 fn plant(mut tree: LearnerTree, solution: &Sources, patch: &str) -> Result<Tree, Problem> {

@@ -1,6 +1,6 @@
 //! The table of all steps, and the choice of those that a command runs.
 
-use super::{CheckRun, logs_folder, new_tree, real_files, tree_layouts};
+use super::{CheckRun, experiments, logs_folder, new_tree, real_files, tree_layouts};
 use super::{
     answers, failure_path, learner_loop, learners, systems, test_programs, upgrades, valgrind,
 };
@@ -76,11 +76,13 @@ pub const STEPS: &[Step] = &[
     check_all("mapreduce", Handout, 140, real_files::run_jobs),
     gate("loop", Handout, 110, learner_loop::follow),
     gate("learners", Handout, 40, learners::check_patches),
+    gate("lessons", Handout, 30, experiments::check_edits),
     check_all("variations", Handout, 420, samples::check_variations),
     check_all("bugs", Handout, 160, samples::check_bugs),
-    gate("stored-reports", Handout, 140, stored_reports::compare),
+    gate("stored-reports", Handout, 230, stored_reports::compare),
     // Each change of the edition compiles the runner again, and this step ends with that of 2026.
     check_all("answers", Handout, 160, answers::lint_and_test),
+    check_all("experiments", Handout, 600, experiments::run_experiments),
     check_all("edition-handout", Handout, 240, editions::check_handout),
     check_all("third-edition", Handout, 60, editions::check_third_edition),
     gate("workers", Grading, 30, grading::grade_with_two_workers),
@@ -107,6 +109,7 @@ pub const STEPS: &[Step] = &[
     sweep("answers", Alone, learner_loop::follow_and_finish).each(learner_loop::all_parts),
     sweep("new-tree", Alone, new_tree::follow_watch).each(new_tree::all_editions),
     sweep("learners", Handout, learners::try_answers).each(learners::all_crates),
+    sweep("experiments", Handout, experiments::run_experiments).each(experiments::all_learners),
     sweep("keep", Handout, failure_path::follow_in_learners_tree).each(|_| words("learner")),
     sweep("stored-runs", Copied, compatibility::replay_on_moved_sources).each(|_| words("moved")),
     sweep("edition-grading", Grading, editions::check_grading).each(|_| words("optimized")),

@@ -45,7 +45,7 @@ const SELECTED_PATCHES: [(&str, &str); 16] = [
     ("saves-in-memory", "persist_1_2c"),
 ];
 
-/// The scenarios in `docs/scenarios`, each with a bug that it must find.
+/// Scenarios in `docs/scenarios`, each with a bug that it must find. The others have an experiment.
 const EXAMPLES: [(&str, &str); 12] = [
     ("votes-twice", "paper-one-vote"),
     ("stale-vote-counted", "paper-late-vote"),
@@ -188,10 +188,17 @@ mod tests {
     }
 
     #[test]
-    fn each_example_has_a_bug() {
+    fn each_example_has_a_bug_or_an_experiment() {
         let zoo = Zoo::read(&Course::load()).expect("valid headers");
         let folder = course::root().join("docs/scenarios");
-        assert_eq!(folder.read_dir().expect("readable").count(), EXAMPLES.len());
+        let lessons = checks::tree::sources().into_iter();
+        let lessons = lessons.filter(|source| source.path.starts_with("checks/experiments"));
+        let lessons: String = lessons.map(|source| source.text).collect();
+        for entry in folder.read_dir().expect("readable").flatten() {
+            let name = entry.file_name().to_string_lossy().replace(".txt", "");
+            let has_bug = EXAMPLES.iter().any(|(_, example)| *example == name);
+            assert!(has_bug || lessons.contains(&format!("TEST={name} ")), "{name}");
+        }
         for (name, example) in EXAMPLES {
             assert!(folder.join(example).with_extension("txt").is_file(), "{example}");
             assert!(patch(&zoo, name).is_some(), "{name}");

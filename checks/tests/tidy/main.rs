@@ -15,6 +15,7 @@ mod features;
 mod layers;
 mod leftovers;
 mod lengths;
+mod lessons;
 mod links;
 mod nevers;
 mod orphans;
