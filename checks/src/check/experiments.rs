@@ -102,7 +102,10 @@ fn run_intact(tree: &LearnerTree, experiment: &Experiment) -> Result<(), String>
     let (has_succeeded, screen) = run_command(tree, experiment)?;
     // `make picture` also succeeds if it draws a failure.
     let is_picture = experiment.command.starts_with("make picture");
-    if has_succeeded && (!is_picture || has_verdict(&screen, "PASS")) {
+    if has_succeeded
+        && (!is_picture || has_verdict(&screen, "PASS"))
+        && !experiment.is_harm_on(&screen)
+    {
         return Ok(());
     }
     Err(format!("intact code does not pass `{}`", experiment.command))

@@ -82,7 +82,7 @@ pub const STEPS: &[Step] = &[
     gate("stored-reports", Handout, 230, stored_reports::compare),
     // Each change of the edition compiles the runner again, and this step ends with that of 2026.
     check_all("answers", Handout, 160, answers::lint_and_test),
-    check_all("experiments", Handout, 600, experiments::run_experiments),
+    check_all("experiments", Handout, 660, experiments::run_experiments),
     check_all("edition-handout", Handout, 240, editions::check_handout),
     check_all("third-edition", Handout, 60, editions::check_third_edition),
     gate("workers", Grading, 30, grading::grade_with_two_workers),
