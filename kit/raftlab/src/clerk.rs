@@ -3,20 +3,20 @@
 use crate::request::{Outcome, Request};
 use crate::service::{Execute, Service};
 use labrpc::ClientEnd;
-use std::collections::HashMap;
+use std::collections::BTreeMap;
 
 /// A student's clerk. Each call waits until a majority answers.
 pub struct Clerk {
     execute: Execute,
     has_versions: bool,
     /// The version of each key after this clerk's last [`Clerk::put`].
-    versions: HashMap<String, u64>,
+    versions: BTreeMap<String, u64>,
 }
 
 impl Clerk {
     pub(crate) fn new(service: &dyn Service, servers: Vec<ClientEnd>) -> Clerk {
         let execute = service.clerk(servers);
-        Clerk { execute, has_versions: service.has_versions(), versions: HashMap::new() }
+        Clerk { execute, has_versions: service.has_versions(), versions: BTreeMap::new() }
     }
 
     pub fn execute(&mut self, request: &Request) -> Outcome {
