@@ -127,7 +127,7 @@ fn unfinished_below(course: &Course, part: &Part, open: &[Task]) -> String {
 }
 
 /// Offers the experiments of a part, and its films if it has any.
-fn experiments(course: &Course, part: &Part) -> String {
+pub fn experiments(course: &Course, part: &Part) -> String {
     let page = path_of_page(part);
     let what = say!(
         "optional: see what the rules prevent, with \"Break it\" in {page}",
@@ -138,7 +138,7 @@ fn experiments(course: &Course, part: &Part) -> String {
     };
     let command = format!("{MAKE} picture TEST={}", first.name);
     paragraph("film", &what)
-        + &ways(&[(&command, &say!("draws one as a film", "画出其中一部影片"))])
+        + &ways(&[(&command, &say!("draws a run of your code", "画出你的代码的一次运行"))])
 }
 
 fn path_of_page(part: &Part) -> String {

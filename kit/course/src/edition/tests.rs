@@ -182,6 +182,7 @@ fn each_edition_gets_its_passages() {
         ("| a <!-- row only 3A --> |\r\n| b |", ["| a |\r\n| b |", "| b |"]),
         ("<!-- first part -->2A<!-- end --> 2A", ["2A 2A", "2A 3A"]),
         ("<!-- only 4B -->a<!-- only 2A -->b<!-- end -->c<!-- end -->", ["abc", ""]),
+        ("<!-- only 3A or 2026: a--><!-- not 3A or 4B: b-->", ["a", "ab"]),
         ("<!-- hints -->\n", ["<!-- hints -->\n"; 2]),
     ] {
         for (edition, text) in editions.iter().zip(expected) {

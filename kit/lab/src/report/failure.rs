@@ -14,7 +14,7 @@ use crate::run::reproduce::{
 use crate::select::SelectedTest;
 use crate::text::{after, counted, short, typed};
 use conclusion::{Conclusion, Need};
-use course::{MAKE, Run, RunRecord, SeedSearch, Statement, seed_with_version};
+use course::{LabKind, MAKE, Part, Run, RunRecord, SeedSearch, Statement, seed_with_version};
 use evidence::Evidence;
 use explain::Finding;
 use explanation::Explanation;
@@ -48,6 +48,12 @@ pub struct Failure<'f> {
     pub run: &'f Run,
     /// The names of the other tests that failed for the same reason.
     pub also: &'f [&'f str],
+}
+
+/// The harness describes a server by its term and its log, which such a service lacks.
+fn is_service_without_raft(part: &Part) -> bool {
+    LabKind::of(part.in_course()) == Some(LabKind::Service)
+        && !part.student_crates().contains(&"raft")
 }
 
 impl Failure<'_> {
@@ -117,6 +123,7 @@ impl Failure<'_> {
         if let Some(failed_at) = &self.run.failed_at {
             text += &match &explanation.scene {
                 Some(scene) => scene.lines.text(),
+                None if is_service_without_raft(self.selected.part) => String::new(),
                 None => form.preformatted(failed_at.servers.lines()).text(),
             };
             text += &form.labelled("seen by", &failed_at.thread).text();
