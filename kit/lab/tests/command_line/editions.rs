@@ -31,7 +31,7 @@ fn a_command_has_the_names_of_its_edition_or_says_what_that_lacks() {
         ("2026", "hint reliable_put_2a", "", "it does"),
         ("2026", "hint persist_1_3c --level=3", "", "3C: what a reply"),
         ("2026", "hunt", "", "as in make hunt-3C"),
-        ("2026", "cluster --help", "", "the edition 2026 has no cluster"),
+        ("2026", "help cluster", "", "run your key/value service"),
         ("2026", "make mr RUN", "-run Rejoin", "no test of 1A matches Rejoin"),
         ("2026", "hunt 1A", "", "1A has no hunt; `make stress-beyond-1A"),
         ("2026", "make kvsrv1 RUN", "-run Test.*Put", "RUN does not support patterns"),
