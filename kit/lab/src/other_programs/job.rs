@@ -96,6 +96,7 @@ fn build(source: Option<&Path>, profile: Profile) -> Result<Program, CommandErro
 /// Returns a file that declares the source as a module, because `#[path]` takes only a literal.
 /// The file is written once, so that Cargo does not compile an unchanged application again.
 fn declare_module(source: &Path, target: &Path) -> io::Result<PathBuf> {
+    // An application is also a Cargo example, whose `main` a job never calls.
     let text = format!("#[allow(dead_code)]\n#[path = {source:?}]\nmod own;\n");
     let mut hasher = DefaultHasher::new();
     text.hash(&mut hasher);
