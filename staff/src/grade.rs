@@ -142,6 +142,7 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
 
     let tables = Tables {
         course,
+        rules: &rules,
         out: &out,
         parts: &parts,
         corrections: &corrections,

@@ -65,7 +65,8 @@ fn find_grade(out: &Path, student: &str) -> Result<Grade, String> {
         return Err(format!("{} has no grades: set OUT as for make grade", out.display()));
     }
     let rows: Vec<Row> = saved.iter().map(Row::of).collect();
-    let name = &RowFinder::new(&rows).find(student)?.name;
+    let row = RowFinder::new(&rows).find(student);
+    let name = &row.map_err(|why| format!("{why}, of a student with an upload"))?.name;
     saved_grades::load_grade(&out.join(name)).map_err(|why| format!("{name}/grade.json {why}"))
 }
 

@@ -5,7 +5,7 @@ use crate::grade::rows::{Row, RowFinder};
 use crate::grade::rules::our_name;
 use crate::grade::sheet::{Corrected, Grade, PartGrade};
 use crate::grade::spreadsheet::{Table, cell, is_blank, number};
-use course::Course;
+use course::{Course, Part};
 use std::collections::BTreeMap;
 use std::path::Path;
 
@@ -81,12 +81,17 @@ impl Corrections {
     }
 
     /// Like [`apply`](Self::apply), and adds the parts that get points without an upload.
-    pub fn apply_to_all_parts(&self, grade: &Grade, course: &Course) -> Grade {
+    pub fn apply_to_all_parts(
+        &self,
+        grade: &Grade,
+        course: &Course,
+        possible: impl Fn(&Part) -> f64,
+    ) -> Grade {
         let mut grade = grade.as_tested();
         for part in &course.parts {
             let has_points = self.of(&grade.name, &part.name).is_some_and(|it| it.points.is_some());
             if has_points && grade.part(&part.name).is_none() && !grade.is_unreadable() {
-                grade.parts.push(PartGrade::without_upload(part));
+                grade.parts.push(PartGrade::without_upload(part, possible(part)));
             }
         }
         self.correct(grade)

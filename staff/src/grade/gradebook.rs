@@ -52,7 +52,10 @@ impl<'g> Gradebook<'g> {
                 table.headings.len() - 1
             }
             _ if open.is_empty() => {
-                return Err("the roster has no assignment: publish one, and export it again".into());
+                return Err(String::from(
+                    "the roster has no assignment: publish one in Canvas, and export it again. In \
+                     a table of your own, call the first column `name`",
+                ));
             }
             _ => {
                 let headings: Vec<&String> = open.iter().map(|it| &table.headings[*it]).collect();
@@ -157,8 +160,12 @@ fn columns_of_parts<'p>(
 
 /// Whether a heading has the number of another lab or part.
 fn names_other_work(heading: &str, parts: &[&Part]) -> bool {
-    let is_ours = |word: &str| parts.iter().any(|it| it.name.starts_with(&word.to_uppercase()));
-    let is_numbered = |word: &&str| word.starts_with(|it: char| it.is_ascii_digit());
+    let is_ours = |word: &str| {
+        let word = word.to_uppercase();
+        let number = word.trim_start_matches("LAB").trim_start_matches("PART");
+        parts.iter().any(|part| part.name.starts_with(number))
+    };
+    let is_numbered = |word: &&str| word.contains(|it: char| it.is_ascii_digit());
     !words(title(heading)).into_iter().filter(is_numbered).all(is_ours)
 }
 

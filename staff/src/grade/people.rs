@@ -53,6 +53,20 @@ pub fn words(text: &str) -> Vec<&str> {
     text.split(|it: char| !it.is_alphanumeric()).filter(|word| !word.is_empty()).collect()
 }
 
+/// Whether a name has a word of another one, apart from initials. Canvas joins the words of a name,
+/// and a short word such as `li` is then part of many names.
+fn has_word_of(name: &str, other: &str) -> bool {
+    const MIN_JOINED_LENGTH: usize = 3;
+    let own: Vec<String> = words(name).into_iter().map(letters).collect();
+    let has = |word: String| match &own[..] {
+        [joined] if word.len() >= MIN_JOINED_LENGTH => {
+            joined.starts_with(&word) || joined.ends_with(&word)
+        }
+        _ => word.len() > 1 && own.contains(&word),
+    };
+    words(other).into_iter().chain([other]).map(letters).any(has)
+}
+
 /// What is known about the student who is sought.
 #[derive(Debug, Default)]
 pub struct Clue {
@@ -88,8 +102,8 @@ impl Clue {
         let is_latin = |name: &str| name.contains(|it: char| it.is_ascii_alphabetic());
         let are_comparable =
             !ours.is_empty() && !theirs.is_empty() && is_latin(&ours) == is_latin(&theirs);
-        let shares_word = theirs.contains(&ours)
-            || words(&person.name).iter().any(|word| ours.contains(&letters(word)));
+        let shares_word =
+            has_word_of(&self.name, &person.name) || has_word_of(&person.name, &self.name);
         let shared_ids = person.ids.iter().filter(|id| self.ids.contains(id)).count();
         self.is_real_name && are_comparable && !shares_word && shared_ids < 2
     }
@@ -219,6 +233,26 @@ mod tests {
         assert_eq!(find("Cy Dee", &["12", "rl@example.edu"]), Ok(Some(0)));
         for name in ["leebob", "李明", ""] {
             assert_eq!(find(name, &["12"]), Ok(Some(0)), "{name}");
+        }
+    }
+
+    #[test]
+    fn names_share_whole_words_with_or_without_accents() {
+        for (one, other, is_same) in [
+            ("Bo Li", "amesalice", false),
+            ("Bo Li", "linalice", false),
+            ("Alice M. Ames", "Bo M. Wu", false),
+            ("Ann Lee", "Hannah Leeds", false),
+            ("Bo Li", "Li, Robert", true),
+            ("Alice M. Ames", "amesalice", true),
+            ("José Núñez", "Jose Nunez", true),
+            ("José Núñez", "nunezpepe", true),
+        ] {
+            for (listed, sought) in [(one, other), (other, one)] {
+                let people = People::new(vec![Person::new(listed, ["12"])]);
+                let found = people.find(&Clue::of_person(&Person::new(sought, ["12"])));
+                assert_eq!(found, Ok(is_same.then_some(0)), "{sought} as {listed}");
+            }
         }
     }
 

@@ -135,6 +135,17 @@ impl Roster {
         if let Some(student) = numbered.filter(is_named) {
             return vec![student];
         }
+        self.members_of(&name)
+    }
+
+    /// Whether Moodle has named an upload after a group, whose members may change.
+    pub fn is_of_group(&self, upload: &str) -> bool {
+        let exported = ExportedName::parse(upload).filter(|it| it.service == Service::Moodle);
+        exported.is_some_and(|it| !self.members_of(&it.person().name).is_empty())
+    }
+
+    fn members_of(&self, group_name: &str) -> Vec<usize> {
+        let name = letters(group_name);
         let Some(group) = self.table.column(GROUP) else { return Vec::new() };
         (0..self.rows.len()).filter(|it| letters(&self.row(*it)[group]) == name).collect()
     }

@@ -103,7 +103,7 @@ impl<'r> RowFinder<'r> {
         let rows = self.0.get(&key).or_else(|| self.0.get(&search_key(word.strip_prefix('\'')?)));
         let advice = "use a name or an id from grades.csv";
         match rows.map_or(&[][..], Vec::as_slice) {
-            [] => Err(format!("there is no student {word:?}: {advice}")),
+            [] => Err(format!("unknown student {word:?}: {advice}")),
             [only] => Ok(only),
             several => several.iter().copied().find(|row| row.name == word).ok_or_else(|| {
                 let names: Vec<&str> = several.iter().map(|row| row.name.as_str()).collect();

@@ -269,9 +269,15 @@ impl PartGrade {
         }
     }
 
-    pub fn without_upload(part: &Part) -> PartGrade {
+    /// The key keeps this part out of the results of another assignment.
+    pub fn without_upload(part: &Part, possible: f64) -> PartGrade {
         let blank = PartGrade::blank(part, &GradingRules::default());
-        PartGrade { reason: Some(NO_UPLOAD.to_owned()), ..blank }
+        PartGrade {
+            key: NO_UPLOAD.to_owned(),
+            possible,
+            reason: Some(NO_UPLOAD.to_owned()),
+            ..blank
+        }
     }
 
     fn not_graded(part: &Part, rules: &GradingRules, why: &str) -> PartGrade {

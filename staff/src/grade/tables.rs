@@ -6,8 +6,9 @@ use crate::grade::feedback::{self, FEEDBACK_FILE};
 use crate::grade::gradebook::{GRADEBOOK_FILE, Gradebook};
 use crate::grade::own_files::OwnFiles;
 use crate::grade::rows::Row;
+use crate::grade::rules::GradingRules;
 use crate::grade::saved_grades::{TABLE_FILE, save_grade};
-use crate::grade::sheet::Grade;
+use crate::grade::sheet::{Grade, NO_UPLOAD};
 use crate::grade::spreadsheet::BYTE_ORDER_MARK;
 use crate::grade::{class_table, print_notice};
 use course::{Course, Part};
@@ -16,6 +17,7 @@ use std::path::{Path, PathBuf};
 
 pub struct Tables<'t> {
     pub course: &'t Course,
+    pub rules: &'t GradingRules,
     pub out: &'t Path,
     /// The parts of this command.
     pub parts: &'t [&'t Part],
@@ -38,10 +40,11 @@ impl Tables<'_> {
                 adopted.insert(name);
             }
         }
+        let possible = |part: &Part| self.possible(part, grades);
         let mut copies = Vec::new();
         for (name, grade) in &mut by_name {
             let was_corrected = grade.is_corrected();
-            *grade = self.corrections.apply_to_all_parts(grade, self.course);
+            *grade = self.corrections.apply_to_all_parts(grade, self.course, possible);
             // An interrupted command may have corrected only some of a student's files.
             if was_corrected || grade.is_corrected() || adopted.contains(name) {
                 copies.extend(save_grade(&self.out.join(name), &grade.latest(), grade)?);
@@ -65,10 +68,27 @@ impl Tables<'_> {
         Ok([files.copies, copies].concat())
     }
 
+    /// Returns the full points of a part. Its policy may be that of an earlier command.
+    fn possible(&self, part: &Part, grades: &[Grade]) -> f64 {
+        let mut of_class = grades.iter().filter_map(|grade| grade.part(&part.name));
+        let uploaded = of_class.find(|it| it.reason.as_deref() != Some(NO_UPLOAD));
+        uploaded.map_or_else(|| self.rules.points_for(part), |it| it.possible)
+    }
+
+    /// Names a student who lacks parts of this command, and those parts unless they are all.
+    fn missing(&self, grade: &Grade) -> Option<String> {
+        let student = grade.student.as_ref()?;
+        let names = self.parts.iter().map(|part| part.name.as_str());
+        let lacking: Vec<&str> = names.filter(|name| grade.part(name).is_none()).collect();
+        match lacking.len() {
+            0 => None,
+            count if count == self.parts.len() => Some(student.to_string()),
+            _ => Some(format!("{student} for {}", lacking.join(" and "))),
+        }
+    }
+
     fn notice_of_missing(&self, listed: &[&Grade]) -> Option<String> {
-        let lacks = |grade: &&&Grade| self.parts.iter().any(|it| grade.part(&it.name).is_none());
-        let students = listed.iter().filter(lacks).filter_map(|grade| grade.student.as_ref());
-        let list = Vec::from_iter(students.map(ToString::to_string)).join("; ");
+        let list = Vec::from_iter(listed.iter().filter_map(|grade| self.missing(grade))).join("; ");
         let text =
             format!("these students have no upload, so their cells stay as they are: {list}");
         (!list.is_empty()).then_some(text)

@@ -41,7 +41,7 @@ fn a_correction_lasts_as_long_as_its_line() {
 fn a_wrong_correction_stops_the_command_before_it_grades() {
     let office = Office::with(&[("ann", "")]);
     for (lines, expected) in [
-        ("an,2A,5,,why", "there is no student \"an\""),
+        ("an,2A,5,,why", "unknown student \"an\""),
         ("ann,2,5,,why", "\"2\" is not one part"),
         ("ann,2A,5,,", "`reason` is empty"),
         ("ann,2A,-5,,why", "set either `points`"),

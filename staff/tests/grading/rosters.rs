@@ -179,3 +179,55 @@ fn a_student_without_an_upload_can_get_points() {
         assert_eq!(office.column("points"), ["100", points]);
     }
 }
+
+#[test]
+fn points_without_an_upload_follow_the_policy_and_stay_in_their_assignment() {
+    let office = Office::with(&[("1001", "")]);
+    office.write("1002/notes.txt", "");
+    office.write("r.csv", "id,name\n1001,Al\n1002,Bo\n");
+    office.write("grade.toml", "parts = ['2B', '2C']\nruns = 1\n[part.2B]\npoints = 20");
+    office.grade("--part=2A 1001 1002 --roster=r.csv", 0);
+    office.write("out/corrections.csv", "student,part,points,reason\n1002,2B,15,oral exam");
+    let said = office.grade("--rules=grade.toml 1001 --roster=r.csv", 0);
+    assert!(said.contains("stay as they are: Bo (1002) for 2C."), "{said}");
+    office.grade("--part=2A", 0);
+    assert_eq!(office.column("possible"), ["220", "220"]);
+    assert_eq!(office.json("out/Bo_1002/results.json")["score"], 0.0);
+}
+
+#[test]
+fn a_group_passes_no_row_to_a_member() {
+    let upload = "Red_7_assignsubmission_file";
+    let office = Office::with(&[(upload, "")]);
+    office.grade(&format!("--part=2A {upload}"), 0);
+    for (part, member) in [("2B", "Al,al@example.edu"), ("2C", "Bo,bo@example.edu")] {
+        let headings = "Identifier,Full name,Email address,Group,Grade";
+        office.write("r.csv", &format!("{headings}\nParticipant 1,{member},Red,"));
+        let said = office.grade(&format!("--part={part} {upload} --roster=r.csv"), 0);
+        assert!(said.contains(&format!("{upload}, which is a group's")), "{said}");
+    }
+    assert_eq!(office.column("name"), ["Al_al", "Bo_bo", upload]);
+    assert_eq!(office.column("points"), ["100", "100", "100"]);
+}
+
+#[test]
+fn a_damaged_grade_is_replaced_in_its_own_row() {
+    let upload = "Al-Li_1_assignsubmission_file";
+    let office = Office::with(&[(upload, "")]);
+    let headings = "Identifier,Full name,Email address,Grade";
+    office.write("r.csv", &format!("{headings}\nParticipant 1,Al Li,al@example.edu,"));
+    office.write("out/Al-Li_al/grade.json", "{");
+    office.grade(&format!("--part=2A {upload} --roster=r.csv"), 0);
+    assert_eq!(office.column("name"), ["Al-Li_al"]);
+}
+
+#[test]
+fn canvas_finds_a_renamed_student_and_spares_another_assignment() {
+    let office = Office::with(&[("c/amesal_11_501_raft", ""), ("c/bo_12_502_raft", "")]);
+    office.grade("--part=2A c", 0);
+    for (title, exit_code) in [("HW1", 64), ("Lab2B", 64), ("Lab 3", 64), ("Raft Lab2", 0)] {
+        office.write("r.csv", &format!("Student,ID,Section,{title} (70)\nCy Dee,11,A,8"));
+        office.grade("--part=2A --roster=r.csv", exit_code);
+    }
+    assert!(office.read("out/gradebook.csv").ends_with("Cy Dee,11,A,100\n"));
+}

@@ -26,7 +26,8 @@ pub fn assign(assigned: &mut Assigned, saved_rows: &SavedRows) -> Result<(), Str
         return Err(format!("nothing was graded:\n{}", matcher.ambiguous.join("\n")));
     }
     check_worksheet(&assigned.works, saved_rows)?;
-    let continued = assigned.works.iter().zip(&teams).filter_map(continued_row).collect();
+    let works = assigned.works.iter().zip(&teams);
+    let continued = works.filter_map(|(work, team)| continued_row(work, team, roster)).collect();
     let mut names = saved_rows.names(&continued, &mut assigned.notices)?;
     let row = |(position, person): (usize, &Person)| Row {
         name: names.remove(&position).unwrap_or_else(|| matcher.free_name(person)),
@@ -72,8 +73,15 @@ fn check_worksheet(works: &[Work], saved_rows: &SavedRows) -> Result<(), String>
 }
 
 /// Returns the row that an upload continues by its name, with its student. Only a service's number
-/// is certain enough for a row that names a student already.
-fn continued_row<'w>((work, team): (&'w Work, &Team)) -> Option<(&'w str, usize)> {
+/// is certain enough for a row that names a student already. A group's number names no student.
+fn continued_row<'w>(
+    work: &'w Work,
+    team: &Team,
+    roster: Option<&Roster>,
+) -> Option<(&'w str, usize)> {
+    if roster.is_some_and(|roster| roster.is_of_group(work.handed_in.exported_name())) {
+        return None;
+    }
     let [row] = &work.rows[..] else { return None };
     let is_exported = ExportedName::parse(work.handed_in.exported_name()).is_some();
     (row.student.is_none() || is_exported).then_some((&row.name, *team.members.first()?))

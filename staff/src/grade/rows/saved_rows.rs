@@ -68,19 +68,46 @@ impl SavedRows<'_> {
 
     fn owner_of(&self, grade: &Grade) -> Result<Option<usize>, String> {
         let Some(student) = &grade.student else { return self.owner_by_name(grade) };
-        self.people.find(&Clue::of_person(student)).or_else(|why| {
-            // The number in an upload from the roster's own service tells namesakes apart.
-            let roster = self.roster.filter(|roster| roster.service.is_some());
-            let only_owner = |name: &String| match roster?.owners_of(name).ok()?[..] {
-                [only] => Some(only),
-                _ => None,
-            };
-            grade.upload_names().find_map(only_owner).map(Some).ok_or(why)
-        })
+        let found = self.people.find(&Clue::of_person(student));
+        // Canvas's number outlasts a change of name. Moodle's only tells namesakes apart.
+        let is_canvas = self.roster.is_some_and(|it| it.service == Some(Service::Canvas));
+        match found {
+            Ok(None) if is_canvas => Ok(self.owner_by_number(grade)),
+            Ok(owner) => Ok(owner),
+            Err(why) => self.owner_by_number(grade).map(Some).ok_or(why),
+        }
+    }
+
+    /// Reads the student's number in an upload from the roster's own service.
+    fn owner_by_number(&self, grade: &Grade) -> Option<usize> {
+        let roster = self.roster?;
+        let service = roster.service?;
+        let has_number = |name: &&String| {
+            ExportedName::parse(name).is_some_and(|it| it.service == service)
+                && !roster.is_of_group(name)
+        };
+        let mut uploads = grade.upload_names().filter(has_number);
+        uploads.find_map(|name| roster.owners_of(name).ok()?.first().copied())
+    }
+
+    /// A damaged grade no longer names its student, but its folder may.
+    fn owner_by_folder(&self, grade: &Grade) -> Option<usize> {
+        let is_named = |student: &usize| self.people.all[*student].folder_name() == grade.name;
+        let mut named = (0..self.people.all.len()).filter(is_named);
+        named.next().filter(|_| named.next().is_none())
     }
 
     fn owner_by_name(&self, grade: &Grade) -> Result<Option<usize>, String> {
+        if grade.is_unreadable()
+            && let Some(owner) = self.owner_by_folder(grade)
+        {
+            return Ok(Some(owner));
+        }
         let Some(roster) = self.roster else { return Ok(None) };
+        if roster.is_of_group(&grade.name) {
+            let advice = "grade its upload with the roster, and then remove this row's folder";
+            return Err(format!("is a group's ({advice})"));
+        }
         let owner = roster.owners_of(&grade.name)?.first().copied();
         match ExportedName::parse(&grade.name).filter(|it| it.service == Service::Moodle) {
             // The participant had another number in that assignment.
