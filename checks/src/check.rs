@@ -10,6 +10,7 @@ mod compatibility;
 mod editions;
 mod experiments;
 mod failure_path;
+mod first_session;
 mod grading;
 mod hunts;
 mod layouts;

@@ -2,8 +2,8 @@
 //! `make solution` shows. In the step `loop`, the earlier parts are the reference's. In the sweep's
 //! step `answers`, they are answers too, and `make finish` must pass at the end.
 
-use super::CheckRun;
 use super::learner_tree::{LearnerTree, Stop, edition_named, parts_of};
+use super::{CheckRun, first_session};
 use crate::problem::Problem;
 use course::{Course, Edition, Part, edition};
 use handout::editions;
@@ -15,6 +15,12 @@ pub fn all_parts(_: &Course) -> Result<Vec<String>, Problem> {
         cases.extend(parts_of(edition).map(|part| format!("{}-{}", edition.name(), part.name)));
     }
     Ok(cases)
+}
+
+/// The gate's case: the first part, beginning as "Start here" does.
+pub fn follow_from_start(check: &CheckRun) -> Result<(), Problem> {
+    first_session::compare_screens()?;
+    follow(check)
 }
 
 pub fn follow(check: &CheckRun) -> Result<(), Problem> {

@@ -74,7 +74,7 @@ pub const STEPS: &[Step] = &[
     check_all("handouts", Handout, 960, samples::check_handouts),
     check_all("handout-programs", Handout, 70, compatibility::check_programs_in_handout),
     check_all("mapreduce", Handout, 140, real_files::run_jobs),
-    gate("loop", Handout, 110, learner_loop::follow),
+    gate("loop", Handout, 120, learner_loop::follow_from_start),
     gate("learners", Handout, 40, learners::check_patches),
     gate("lessons", Handout, 30, experiments::check_edits),
     check_all("variations", Handout, 420, samples::check_variations),
