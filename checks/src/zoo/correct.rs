@@ -32,6 +32,10 @@ pub fn correct(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Prob
         if arguments.full {
             has_passed &= alarms::raises_none(runner, specimen).map_err(|it| it.at(name))?;
         }
+        // These come last, because their handout replaces the compiled variation.
+        if !arguments.sample {
+            has_passed &= failed_step_tests(runner, specimen).map_err(|it| it.at(name))? == 0;
+        }
         if !has_passed {
             accused.push(name);
         }
@@ -84,6 +88,8 @@ fn passes(runner: &ZooRunner, specimen: &Specimen, arguments: &Arguments) -> Res
     let usual = if arguments.sample { gate_sample::SEEDS } else { SEEDS };
     let seeds = arguments.seeds.map_or(usual, NonZeroU32::get);
     let parts = if arguments.sample { sampled_parts(specimen) } else { tested(runner, specimen) };
+    // The runner would not optimize a short lab, but judging each transition makes it a long one.
+    let build = if arguments.sample { gate_sample::BUILD } else { "OPTIMIZED=1" };
     let began = Instant::now();
     let name = &specimen.patch.name;
     let work_tree = runner.plant(specimen)?;
@@ -94,12 +100,10 @@ fn passes(runner: &ZooRunner, specimen: &Specimen, arguments: &Arguments) -> Res
         let mut tests =
             vec![tested.to_owned(), format!("beyond-{tested}"), format!("hunt-{tested}")];
         tests.retain(|name| !runner.course.parts_named(name).is_empty());
-        let mut make = vec!["sim", &seeds];
         if arguments.sample {
-            make.push(gate_sample::BUILD);
             tests = gate_sample::short_tests(runner.course, &tests);
         }
-        let results = run(&work_tree, &make, &tests, &[views_required()])?;
+        let results = run(&work_tree, &["sim", &seeds, build], &tests, &[views_required()])?;
         for (test, run) in results.all() {
             runs += 1;
             if run.verdict != "pass" {
@@ -108,11 +112,6 @@ fn passes(runner: &ZooRunner, specimen: &Specimen, arguments: &Arguments) -> Res
                 println!("{name}: {test}: {}", run.summary());
             }
         }
-    }
-    drop(work_tree);
-    let stack = runner.zoo.stack(patch, specimen.base);
-    if !arguments.sample && stack.iter().all(|patch| patch.solution().is_none()) {
-        failed += failed_step_tests(runner, specimen)?;
     }
     let seconds = began.elapsed().as_secs_f64();
     println!("{name}: {failed} of {runs} runs count as failed, {seconds:.1} s");
@@ -123,8 +122,13 @@ fn passes(runner: &ZooRunner, specimen: &Specimen, arguments: &Arguments) -> Res
 /// was given, so they may not compile with a variation that has changed that.
 fn failed_step_tests(runner: &ZooRunner, specimen: &Specimen) -> Result<usize, Problem> {
     let name = &specimen.patch.name;
+    let stack = runner.zoo.stack(specimen.patch, specimen.base);
+    // A whole solution has no step tests.
+    if stack.iter().any(|patch| patch.solution().is_some()) {
+        return Ok(0);
+    }
     let mut files = tree::files(root())?;
-    files.extend(runner.planter.sources(&runner.zoo.stack(specimen.patch, specimen.base))?);
+    files.extend(runner.planter.sources(&stack)?);
     let through = Through::nothing(runner.course).everything();
     let work_tree = runner.planter.make(&tree::handed_out(root(), files, &through)?)?;
     let mut failed = 0;
