@@ -1,10 +1,10 @@
 //! Removes the kit's own tests from a handout: test programs, test modules, `#[test]` functions,
 //! and the files that only they include. The graded tests stay.
 
-use super::tree::{Tree, file_of_module, in_student_crate, is_in_module};
+use super::tree::{Tree, file_of_module, in_student_crate};
 use crate::files::{about, normalize};
 use proc_macro2::{Delimiter, LexError, TokenStream, TokenTree};
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
@@ -26,7 +26,7 @@ pub fn remove_kit_tests(tree: &mut Tree) -> Result<(), String> {
         Vec::from_iter(tree.iter_mut().filter(|(path, _)| is_in_kit(path) && is_rust(path)));
     // A module comes after the file that declares it, so a module of tests is never parsed.
     sources.sort_by_cached_key(|(path, _)| file_of_module(path, "any").iter().count());
-    let mut test_modules: Vec<PathBuf> = Vec::new();
+    let mut test_modules = HashSet::new();
     let mut included = BTreeSet::new();
     for (path, text) in sources {
         if is_in_any(path, &test_modules) {
@@ -34,7 +34,10 @@ pub fn remove_kit_tests(tree: &mut Tree) -> Result<(), String> {
         }
         let source = String::from_utf8_lossy(text).into_owned();
         let found = SourceScan::of(&source).map_err(about(path))?;
-        test_modules.extend(found.test_modules.iter().map(|name| file_of_module(path, name)));
+        for name in &found.test_modules {
+            let file = file_of_module(path, name);
+            test_modules.extend([file.with_extension(""), file]);
+        }
         included
             .extend(found.included_files.iter().map(|file| normalize(&path.with_file_name(file))));
         *text = found.without_tests(&source).into_bytes();
@@ -44,15 +47,9 @@ pub fn remove_kit_tests(tree: &mut Tree) -> Result<(), String> {
     Ok(())
 }
 
-/// Whether a source is in one of these modules. Comparing texts first spares most comparisons of
-/// paths, which are slow without optimization.
-fn is_in_any(source: &Path, modules: &[PathBuf]) -> bool {
-    let text = source.as_os_str().as_encoded_bytes();
-    modules.iter().any(|module| {
-        let module_text = module.as_os_str().as_encoded_bytes();
-        text.starts_with(&module_text[..module_text.len() - ".rs".len()])
-            && is_in_module(source, module)
-    })
+/// Whether a source is one of these files, or in one of these folders.
+fn is_in_any(source: &Path, paths: &HashSet<PathBuf>) -> bool {
+    source.ancestors().any(|path| paths.contains(path))
 }
 
 /// Returns a source without the `#[test]` functions with these names.
@@ -234,6 +231,17 @@ fn c() {
             "//! A crate.\n\nconst HELP: &str = include_str!(\"../src/help.txt\");\n\n\
              impl A {\n    fn a() -> &'static str {\n        \"#[test]\"\n    }\n}\n"
         );
+    }
+
+    /// On Windows, a path may have either separator.
+    #[test]
+    fn the_spelling_of_a_path_does_not_hide_its_module() {
+        let mut tree = Tree::from([
+            ("kit/a/src/lib.rs".into(), SOURCE.into()),
+            ("kit/a//src/sample.rs".into(), Vec::new()),
+        ]);
+        remove_kit_tests(&mut tree).expect("the sources are valid");
+        assert_eq!(Vec::from_iter(tree.keys()), [Path::new("kit/a/src/lib.rs")]);
     }
 
     #[test]

@@ -255,7 +255,7 @@ pub fn file_of_module(source: &Path, name: &str) -> PathBuf {
 }
 
 /// Whether a source is the file of this module, or of a module inside it.
-pub fn is_in_module(source: &Path, module: &Path) -> bool {
+fn is_in_module(source: &Path, module: &Path) -> bool {
     source == module || source.starts_with(module.with_extension(""))
 }
 
