@@ -163,7 +163,7 @@ fn names_other_work(heading: &str, parts: &[&Part]) -> bool {
     let is_ours = |word: &str| {
         let word = word.to_uppercase();
         let number = word.trim_start_matches("LAB").trim_start_matches("PART");
-        parts.iter().any(|part| part.name.starts_with(number))
+        parts.iter().any(|part| part.name.starts_with(number) || word.ends_with(&part.name))
     };
     let is_numbered = |word: &&str| word.contains(|it: char| it.is_ascii_digit());
     !words(title(heading)).into_iter().filter(is_numbered).all(is_ours)

@@ -8,6 +8,8 @@ use crate::grade::upload_names::{ExportedName, Service, personal_words};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
+use unicode_normalization::UnicodeNormalization;
+use unicode_normalization::char::is_combining_mark;
 
 /// A shorter number in the name of an upload may count a lab or a version.
 const MIN_ID_LENGTH: usize = 3;
@@ -53,18 +55,27 @@ pub fn words(text: &str) -> Vec<&str> {
     text.split(|it: char| !it.is_alphanumeric()).filter(|word| !word.is_empty()).collect()
 }
 
-/// Whether a name has a word of another one, apart from initials. Canvas joins the words of a name,
-/// and a short word such as `li` is then part of many names.
+/// Whether a name has a word of another one, apart from initials. This only confirms an id, so it
+/// ignores accents, which tell Hùng from Hưng.
 fn has_word_of(name: &str, other: &str) -> bool {
-    const MIN_JOINED_LENGTH: usize = 3;
-    let own: Vec<String> = words(name).into_iter().map(letters).collect();
-    let has = |word: String| match &own[..] {
-        [joined] if word.len() >= MIN_JOINED_LENGTH => {
-            joined.starts_with(&word) || joined.ends_with(&word)
-        }
-        _ => word.len() > 1 && own.contains(&word),
-    };
-    words(other).into_iter().chain([other]).map(letters).any(has)
+    let own = words_without_accents(name);
+    let others = words_without_accents(other);
+    if others.iter().any(|word| word.len() > 1 && own.contains(word)) {
+        return true;
+    }
+    // Canvas joins the words of a name, and a short word such as `li` is then part of many names.
+    let [joined] = &own[..] else { return false };
+    let is_word = |rest: &str| others.iter().any(|word| word == rest);
+    others.iter().any(|word| match word.len() {
+        ..3 => joined.strip_prefix(word).is_some_and(is_word),
+        3 => joined.starts_with(word) || joined.ends_with(word),
+        _ => joined.contains(word),
+    })
+}
+
+fn words_without_accents(name: &str) -> Vec<String> {
+    let plain: String = name.nfd().filter(|it| !is_combining_mark(*it)).collect();
+    words(&plain).into_iter().map(letters).collect()
 }
 
 /// What is known about the student who is sought.
@@ -201,6 +212,7 @@ mod tests {
             ("Bo", "7"),
             ("张三", "2"),
             ("Cy Dee", "cy.d"),
+            ("Lê Hùng", "8"),
         ];
         let people = People::new(class.map(|(name, id)| Person::new(name, [id])).into());
         for (upload, expected) in [
@@ -213,6 +225,8 @@ mod tests {
             ("0007_bo", Ok(Some(3))),
             ("张三", Ok(Some(4))),
             ("raft-cy.d", Ok(Some(5))),
+            ("Lê Hùng", Ok(Some(6))),
+            ("Lê Hưng", Ok(None)),
             ("alice", Ok(None)),
             ("zed-lab-2", Ok(None)),
             ("li-ming-hua", Ok(None)),
@@ -244,6 +258,8 @@ mod tests {
             ("Alice M. Ames", "Bo M. Wu", false),
             ("Ann Lee", "Hannah Leeds", false),
             ("Bo Li", "Li, Robert", true),
+            ("Bo M. Li", "libo", true),
+            ("Jan Berg", "vandenbergjohannes", true),
             ("Alice M. Ames", "amesalice", true),
             ("José Núñez", "Jose Nunez", true),
             ("José Núñez", "nunezpepe", true),

@@ -117,7 +117,10 @@ impl Roster {
         let person = exported.person();
         let numbered = self.by_number.get(person.id()).copied();
         match self.service.filter(|service| *service == exported.service) {
-            Some(Service::Moodle) => Ok(self.participants(&person.name, numbered)),
+            Some(Service::Moodle) => match self.participant_named(&person) {
+                Some(student) => Ok(vec![student]),
+                None => Ok(self.members_of(&person.name)),
+            },
             Some(_) => Ok(Vec::from_iter(numbered)),
             // A plain table may list Canvas's numbers, which do not change.
             None if exported.is_canvas() && numbered.is_some() => find(Clue::of_person(&person)),
@@ -126,22 +129,20 @@ impl Roster {
     }
 
     /// The number in a team's upload is that of the group, so the name must agree too.
-    fn participants(&self, name: &str, numbered: Option<usize>) -> Vec<usize> {
-        let name = letters(name);
+    fn participant_named(&self, uploader: &Person) -> Option<usize> {
+        let name = letters(&uploader.name);
         let is_named = |student: &usize| {
             let own = letters(&self.people.all[*student].name);
             name.ends_with(own.trim_end_matches(|it: char| it.is_ascii_digit())) || name == own
         };
-        if let Some(student) = numbered.filter(is_named) {
-            return vec![student];
-        }
-        self.members_of(&name)
+        self.by_number.get(uploader.id()).copied().filter(is_named)
     }
 
     /// Whether Moodle has named an upload after a group, whose members may change.
     pub fn is_of_group(&self, upload: &str) -> bool {
         let exported = ExportedName::parse(upload).filter(|it| it.service == Service::Moodle);
-        exported.is_some_and(|it| !self.members_of(&it.person().name).is_empty())
+        let Some(uploader) = exported.map(|it| it.person()) else { return false };
+        self.participant_named(&uploader).is_none() && !self.members_of(&uploader.name).is_empty()
     }
 
     fn members_of(&self, group_name: &str) -> Vec<usize> {

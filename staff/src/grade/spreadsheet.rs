@@ -6,7 +6,6 @@ use encoding_rs::{Encoding, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use handout::files::about;
 use std::fs;
 use std::path::Path;
-use unicode_normalization::UnicodeNormalization;
 
 /// Without this at its start, Excel does not read a table as UTF-8.
 pub const BYTE_ORDER_MARK: &str = "\u{feff}";
@@ -109,9 +108,9 @@ pub fn cell(row: &[String], column: Option<usize>) -> &str {
     column.map_or("", |column| row[column].trim())
 }
 
-/// Returns the letters and digits of a text, in lower case and without accents.
+/// Returns the letters and digits of a text, in lower case.
 pub fn letters(text: &str) -> String {
-    text.nfd().filter(|it| it.is_alphanumeric()).flat_map(char::to_lowercase).collect()
+    text.chars().filter(|it| it.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }
 
 /// Reads a number with a decimal point or a decimal comma.

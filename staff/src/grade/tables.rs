@@ -8,7 +8,7 @@ use crate::grade::own_files::OwnFiles;
 use crate::grade::rows::Row;
 use crate::grade::rules::GradingRules;
 use crate::grade::saved_grades::{TABLE_FILE, save_grade};
-use crate::grade::sheet::{Grade, NO_UPLOAD};
+use crate::grade::sheet::{Grade, NO_UPLOAD, PartGrade};
 use crate::grade::spreadsheet::BYTE_ORDER_MARK;
 use crate::grade::{class_table, print_notice};
 use course::{Course, Part};
@@ -70,9 +70,13 @@ impl Tables<'_> {
 
     /// Returns the full points of a part. Its policy may be that of an earlier command.
     fn possible(&self, part: &Part, grades: &[Grade]) -> f64 {
-        let mut of_class = grades.iter().filter_map(|grade| grade.part(&part.name));
-        let uploaded = of_class.find(|it| it.reason.as_deref() != Some(NO_UPLOAD));
-        uploaded.map_or_else(|| self.rules.points_for(part), |it| it.possible)
+        let of_class = grades.iter().filter_map(|grade| grade.part(&part.name));
+        let lacks_upload = |it: &&PartGrade| it.reason.as_deref() == Some(NO_UPLOAD);
+        let is_of_command = self.parts.iter().any(|it| it.name == part.name);
+        match of_class.min_by_key(lacks_upload) {
+            Some(saved) if !(is_of_command && lacks_upload(&saved)) => saved.possible,
+            _ => self.rules.points_for(part),
+        }
     }
 
     /// Names a student who lacks parts of this command, and those parts unless they are all.

@@ -225,9 +225,25 @@ fn a_damaged_grade_is_replaced_in_its_own_row() {
 fn canvas_finds_a_renamed_student_and_spares_another_assignment() {
     let office = Office::with(&[("c/amesal_11_501_raft", ""), ("c/bo_12_502_raft", "")]);
     office.grade("--part=2A c", 0);
-    for (title, exit_code) in [("HW1", 64), ("Lab2B", 64), ("Lab 3", 64), ("Raft Lab2", 0)] {
+    for (title, exit_code) in
+        [("HW1", 64), ("Lab2B", 64), ("Lab 3", 64), ("Raft Lab2", 0), ("实验2A", 0)]
+    {
         office.write("r.csv", &format!("Student,ID,Section,{title} (70)\nCy Dee,11,A,8"));
         office.grade("--part=2A --roster=r.csv", exit_code);
     }
     assert!(office.read("out/gradebook.csv").ends_with("Cy Dee,11,A,100\n"));
+}
+
+#[test]
+fn groups_tell_namesakes_apart() {
+    let office = Office::with(&[
+        ("c/A_7_assignsubmission_file", ""),
+        ("c/Ä_8_assignsubmission_file", "re_election_2a=fail"),
+    ]);
+    let worksheet = "Identifier,Name,Group,Grade\nParticipant 1,Li,A,\nParticipant 2,Li,Ä,\n";
+    office.write("r.csv", worksheet);
+    office.grade("--part=2A c --roster=r.csv", 0);
+    office.grade("--part=2A --roster=r.csv", 0);
+    let expected = worksheet.replace("A,", "A,100").replace("Ä,", "Ä,65");
+    assert_eq!(office.read("out/gradebook.csv"), expected);
 }

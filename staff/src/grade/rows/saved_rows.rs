@@ -1,6 +1,6 @@
 //! Finds the saved grade of each student of a list.
 
-use crate::grade::people::{Clue, People};
+use crate::grade::people::{Clue, People, Person};
 use crate::grade::roster::Roster;
 use crate::grade::sheet::Grade;
 use crate::grade::upload_names::{ExportedName, Service};
@@ -72,22 +72,23 @@ impl SavedRows<'_> {
         // Canvas's number outlasts a change of name. Moodle's only tells namesakes apart.
         let is_canvas = self.roster.is_some_and(|it| it.service == Some(Service::Canvas));
         match found {
-            Ok(None) if is_canvas => Ok(self.owner_by_number(grade)),
+            Ok(None) if is_canvas => Ok(self.owner_by_upload(grade, student)),
             Ok(owner) => Ok(owner),
-            Err(why) => self.owner_by_number(grade).map(Some).ok_or(why),
+            Err(why) => self.owner_by_upload(grade, student).map(Some).ok_or(why),
         }
     }
 
-    /// Reads the student's number in an upload from the roster's own service.
-    fn owner_by_number(&self, grade: &Grade) -> Option<usize> {
+    /// Reads the student's number or group in an upload from the roster's own service.
+    fn owner_by_upload(&self, grade: &Grade, student: &Person) -> Option<usize> {
         let roster = self.roster?;
-        let service = roster.service?;
-        let has_number = |name: &&String| {
-            ExportedName::parse(name).is_some_and(|it| it.service == service)
-                && !roster.is_of_group(name)
-        };
-        let mut uploads = grade.upload_names().filter(has_number);
-        uploads.find_map(|name| roster.owners_of(name).ok()?.first().copied())
+        grade.upload_names().find_map(|name| {
+            ExportedName::parse(name).filter(|it| Some(it.service) == roster.service)?;
+            let mut owners = roster.owners_of(name).ok()?;
+            if roster.is_of_group(name) {
+                owners.retain(|member| self.people.all[*member].name == student.name);
+            }
+            owners.pop().filter(|_| owners.is_empty())
+        })
     }
 
     /// A damaged grade no longer names its student, but its folder may.
