@@ -16,6 +16,11 @@ fn reply(candidate: &mut State, voter: usize, asked_in: u64, term: u64, granted:
     candidate.on_vote_reply(ServerId(voter), Term(asked_in), &reply, Instant::now());
 }
 
+/// Asks long after the start, because a server with leases refuses all votes at first.
+fn grants_later(voter: &mut State, term: u64, candidate: usize, last: (u64, u64)) -> bool {
+    voter.on_request_vote(&vote_request(term, candidate, last), Instant::now() + LONG).granted
+}
+
 /// Returns S0 of this many servers, as a candidate in term 1.
 fn candidate(servers: usize) -> State {
     let mut state = State::new(ServerId(0), servers, Instant::now());
@@ -137,10 +142,10 @@ fn step_5_all_peers_are_asked_even_if_one_does_not_reply() {
 #[test]
 fn step_6_a_server_votes_once_per_term() {
     let mut voter = follower(0, 1);
-    assert!(grants(&mut voter, 2, 1, (0, 0)), "the first candidate of a term gets the vote");
-    assert!(!grants(&mut voter, 2, 2, (0, 0)), "the second candidate of a term does not");
-    assert!(grants(&mut voter, 2, 1, (0, 0)), "the first candidate may ask again");
-    assert!(grants(&mut voter, 3, 2, (0, 0)), "a later term has a new vote");
+    assert!(grants_later(&mut voter, 2, 1, (0, 0)), "the first candidate of a term gets the vote");
+    assert!(!grants_later(&mut voter, 2, 2, (0, 0)), "the second candidate of a term does not");
+    assert!(grants_later(&mut voter, 2, 1, (0, 0)), "the first candidate may ask again");
+    assert!(grants_later(&mut voter, 3, 2, (0, 0)), "a later term has a new vote");
 }
 
 #[test]
@@ -176,7 +181,7 @@ fn step_6_only_a_log_that_is_up_to_date_gets_the_vote() {
         let mut voter = follower(0, 3);
         voter.log = Log::after(Index(3), Term(2));
         let ends = format!("(index, term): the voter's log ends at (3, 2), the other at {last:?}");
-        assert_eq!(grants(&mut voter, 4, 1, last), granted, "{ends}");
+        assert_eq!(grants_later(&mut voter, 4, 1, last), granted, "{ends}");
         assert_eq!(voter.term, Term(4), "a voter adopts a later term even if it refuses");
     }
 }
