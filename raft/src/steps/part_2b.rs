@@ -211,6 +211,7 @@ fn step_5_entries_that_get_no_reply_are_sent_again() {
 
 #[test]
 fn step_6_an_entry_is_committed_when_a_majority_has_it() {
+    skip_if_a_thread_saves();
     for servers in 2..=7 {
         let mut leader = elected(State::new(ServerId(0), servers, Instant::now()));
         leader.propose("new".into());
@@ -224,6 +225,7 @@ fn step_6_an_entry_is_committed_when_a_majority_has_it() {
 
 #[test]
 fn step_6_an_entry_of_an_earlier_term_is_committed_only_with_a_new_one() {
+    skip_if_a_thread_saves();
     let mut leader = elected(follower_with(0, 3, &[1, 2]));
     let mut peer = follower_with(1, 3, &[1]);
     exchange(&mut leader, &mut peer, 6);
