@@ -19,6 +19,14 @@ use std::time::Instant;
 /// get fewer.
 const SEEDS: u32 = 20;
 
+/// Variations that depart from a step's task on purpose, to show what a graded test tolerates. Each
+/// comes with the start of the name of a step test that it may fail.
+const EXPECTED_FAILURES: [(&str, &str); 3] = [
+    ("uneven-division", "steps::part_4a::step_3_the_shards_are_divided_evenly"),
+    ("term-0", "steps::part_2a::step_6_a_candidate_of_an_earlier_term_is_refused"),
+    ("term-0", "steps::part_2a::step_9_a_reply_from_a_later_term_unseats_the_leader"),
+];
+
 pub fn correct(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
     let mut specimens = runner.chosen(Kind::Correct, &arguments.names)?;
     if arguments.sample {
@@ -132,6 +140,11 @@ fn failed_step_tests(runner: &ZooRunner, specimen: &Specimen) -> Result<usize, P
     let through = Through::nothing(runner.course).everything();
     let work_tree = runner.planter.make(&tree::handed_out(root(), files, &through)?)?;
     let mut failed = 0;
+    let is_expected = |failure: &str| {
+        EXPECTED_FAILURES
+            .iter()
+            .any(|(variation, test)| variation == name && failure.starts_with(test))
+    };
     for package in &specimen.patch.crates {
         let (_, output) = work_tree.cargo(&["test", "--lib", "-p", package, "steps::"])?;
         if !output.contains("test result:") {
@@ -140,7 +153,7 @@ fn failed_step_tests(runner: &ZooRunner, specimen: &Specimen) -> Result<usize, P
             }
             println!("{name}: the step tests of {package} do not compile");
         }
-        for failure in failures_in(&output) {
+        for failure in failures_in(&output).filter(|failure| !is_expected(failure)) {
             println!("{name}: {failure}");
             failed += 1;
         }
