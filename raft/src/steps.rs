@@ -127,20 +127,6 @@ fn receive(
     state.on_append_entries(request, Instant::now()).outcome
 }
 
-/// Ends the test if a leader counts itself for a new entry only when a thread has saved it. A
-/// leader that never counts itself is still tested.
-fn skip_if_a_thread_saves() {
-    let commits = |add_entry: fn(&mut State)| {
-        let mut leader = elected(State::new(ServerId(0), 2, Instant::now()));
-        add_entry(&mut leader);
-        exchange(&mut leader, &mut State::new(ServerId(1), 2, Instant::now()), 3);
-        leader.commit_index == Index(1)
-    };
-    let waits = !commits(|leader| _ = leader.propose("new".into()))
-        && commits(|leader| _ = leader.log.append(entry(1, 1)));
-    assert!(!waits, "does not apply to this design: a thread saves the leader's entries");
-}
-
 /// Delivers this many of the leader's messages, and their replies. Stops at a message that is not
 /// an AppendEntries, and returns it.
 fn exchange(leader: &mut State, peer: &mut State, messages: usize) -> Option<Outbound> {

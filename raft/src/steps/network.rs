@@ -1,4 +1,4 @@
-//! Servers with their threads, on a network. For use in a `Simulation`.
+//! Servers with their threads, on a network. They run in a `Simulation`.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -6,7 +6,7 @@ use std::thread;
 
 use crossbeam_channel::{Receiver, bounded, unbounded};
 use labdisk::Persister;
-use labrpc::{ClientEnd, Network, Server};
+use labrpc::{ClientEnd, Network, Server, Simulation};
 
 use super::*;
 use crate::message::{AppendEntriesReply, ApplyMsg};
@@ -90,4 +90,24 @@ pub(super) fn start_command(servers: &[&Raft], command: &'static str) -> Index {
         thread::sleep(ELECTION / 50);
     }
     panic!("expected a leader that takes a command, but there is none after {:?}", ELECTION * 2)
+}
+
+/// Ends the test if a leader commits only with the help of a thread, such as one that saves its
+/// entries. A leader that does not commit with its threads either is still tested.
+pub(super) fn skip_if_a_thread_commits() {
+    let mut leader = elected(State::new(ServerId(0), 2, Instant::now()));
+    leader.propose("new".into());
+    exchange(&mut leader, &mut State::new(ServerId(1), 2, Instant::now()), 3);
+    if leader.commit_index > Index(0) {
+        return;
+    }
+    Simulation::new().run(0..1, || {
+        let network = Network::new();
+        let servers = [0, 1].map(|me| start_server(&network, me, 2, Arc::default()));
+        let index = start_command(&[&servers[0].0, &servers[1].0], "new");
+        thread::sleep(ELECTION);
+        let commits = |raft: &Raft| raft.run_rule(|state, _| state.commit_index) >= index;
+        let is_committed = servers.iter().all(|(raft, _)| commits(raft));
+        assert!(!is_committed, "does not apply to this design: a commit needs another thread");
+    });
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use labrpc::{Network, Simulation};
 
-use super::network::{ELECTION, start_command, start_server};
+use super::network::{ELECTION, skip_if_a_thread_commits, start_command, start_server};
 use super::*;
 use crate::message::{ApplyMsg, Conflict};
 
@@ -211,7 +211,7 @@ fn step_5_entries_that_get_no_reply_are_sent_again() {
 
 #[test]
 fn step_6_an_entry_is_committed_when_a_majority_has_it() {
-    skip_if_a_thread_saves();
+    skip_if_a_thread_commits();
     for servers in 2..=7 {
         let mut leader = elected(State::new(ServerId(0), servers, Instant::now()));
         leader.propose("new".into());
@@ -225,7 +225,7 @@ fn step_6_an_entry_is_committed_when_a_majority_has_it() {
 
 #[test]
 fn step_6_an_entry_of_an_earlier_term_is_committed_only_with_a_new_one() {
-    skip_if_a_thread_saves();
+    skip_if_a_thread_commits();
     let mut leader = elected(follower_with(0, 3, &[1, 2]));
     let mut peer = follower_with(1, 3, &[1]);
     exchange(&mut leader, &mut peer, 6);

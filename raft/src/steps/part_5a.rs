@@ -7,7 +7,7 @@ use std::thread;
 use labdisk::Persister;
 use labrpc::{Network, Simulation};
 
-use super::network::{ELECTION, start_command, start_server};
+use super::network::{ELECTION, skip_if_a_thread_commits, start_command, start_server};
 use super::*;
 use crate::election::TickAction;
 use crate::raft::Raft;
@@ -41,7 +41,7 @@ fn founded(me: usize, members: &[usize]) -> State {
 
 /// Elects S0, the first server, and lets it commit a command on all of them.
 fn agreed<const N: usize>(group: [State; N]) -> [State; N] {
-    skip_if_a_thread_saves();
+    skip_if_a_thread_commits();
     let mut group = group.map(|state| if state.me.0 == 0 { elected(state) } else { state });
     let (leader, peers) = group.split_first_mut().expect("a group has a server");
     leader.propose("first".into());
