@@ -4,7 +4,7 @@
 use super::tree::{Tree, file_of_module, in_student_crate};
 use crate::files::{about, normalize};
 use proc_macro2::{Delimiter, LexError, TokenStream, TokenTree};
-use std::collections::{BTreeSet, HashSet};
+use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
@@ -26,7 +26,7 @@ pub fn remove_kit_tests(tree: &mut Tree) -> Result<(), String> {
         Vec::from_iter(tree.iter_mut().filter(|(path, _)| is_in_kit(path) && is_rust(path)));
     // A module comes after the file that declares it, so a module of tests is never parsed.
     sources.sort_by_cached_key(|(path, _)| file_of_module(path, "any").iter().count());
-    let mut test_modules = HashSet::new();
+    let mut test_modules = BTreeSet::new();
     let mut included = BTreeSet::new();
     for (path, text) in sources {
         if is_in_any(path, &test_modules) {
@@ -48,7 +48,7 @@ pub fn remove_kit_tests(tree: &mut Tree) -> Result<(), String> {
 }
 
 /// Whether a source is one of these files, or in one of these folders.
-fn is_in_any(source: &Path, paths: &HashSet<PathBuf>) -> bool {
+fn is_in_any(source: &Path, paths: &BTreeSet<PathBuf>) -> bool {
     source.ancestors().any(|path| paths.contains(path))
 }
 
