@@ -150,7 +150,8 @@ fn step_6_a_server_votes_once_per_term() {
 
 #[test]
 fn step_6_a_candidate_of_an_earlier_term_is_refused() {
-    let reply = follower(0, 5).on_request_vote(&vote_request(4, 1, (9, 4)), Instant::now());
+    let later = Instant::now() + LONG;
+    let reply = follower(0, 5).on_request_vote(&vote_request(4, 1, (9, 4)), later);
     assert!(!reply.granted, "a voter in term 5 must refuse a candidate of term 4");
     assert_eq!(reply.term, Term(5), "the reply tells the candidate the voter's term");
 }
