@@ -20,11 +20,11 @@ use std::time::Instant;
 const SEEDS: u32 = 20;
 
 /// Variations that depart from a step's task on purpose, to show what a graded test tolerates. Each
-/// comes with the start of the name of a step test that it may fail.
+/// comes with the start of the name of a step test that it must fail.
 const EXPECTED_FAILURES: [(&str, &str); 3] = [
-    ("uneven-division", "steps::part_4a::step_3_the_shards_are_divided_evenly"),
-    ("term-0", "steps::part_2a::step_6_a_candidate_of_an_earlier_term_is_refused"),
-    ("term-0", "steps::part_2a::step_9_a_reply_from_a_later_term_unseats_the_leader"),
+    ("uneven-division", "step_3_the_shards_are_divided_evenly"),
+    ("term-0", "step_6_a_candidate_of_an_earlier_term_is_refused"),
+    ("term-0", "step_9_a_reply_from_a_later_term_unseats_the_leader"),
 ];
 
 pub fn correct(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
@@ -140,11 +140,8 @@ fn failed_step_tests(runner: &ZooRunner, specimen: &Specimen) -> Result<usize, P
     let through = Through::nothing(runner.course).everything();
     let work_tree = runner.planter.make(&tree::handed_out(root(), files, &through)?)?;
     let mut failed = 0;
-    let is_expected = |failure: &str| {
-        EXPECTED_FAILURES
-            .iter()
-            .any(|(variation, test)| variation == name && failure.starts_with(test))
-    };
+    let mut expected = Vec::from(EXPECTED_FAILURES);
+    expected.retain(|(variation, _)| variation == name);
     for package in &specimen.patch.crates {
         let (_, output) = work_tree.cargo(&["test", "--lib", "-p", package, "steps::"])?;
         if !output.contains("test result:") {
@@ -153,12 +150,19 @@ fn failed_step_tests(runner: &ZooRunner, specimen: &Specimen) -> Result<usize, P
             }
             println!("{name}: the step tests of {package} do not compile");
         }
-        for failure in failures_in(&output).filter(|failure| !is_expected(failure)) {
+        for failure in failures_in(&output) {
+            if let Some(found) = expected.iter().position(|(_, test)| failure.contains(test)) {
+                expected.remove(found);
+                continue;
+            }
             println!("{name}: {failure}");
             failed += 1;
         }
     }
-    Ok(failed)
+    match expected.first() {
+        Some((_, test)) => Err(Problem::Found(format!("{test} no longer fails"))),
+        None => Ok(failed),
+    }
 }
 
 /// Returns the output of each test that has failed, unless it has given up on a legal design.
