@@ -74,7 +74,12 @@ fn check(runner: &ZooRunner) -> Result<String, Problem> {
     for (kind, what) in kinds {
         let specimens = runner.chosen(kind, &[])?;
         for specimen in &specimens {
-            runner.planter.sources(&runner.zoo.stack(specimen.patch, specimen.base))?;
+            let stack = runner.zoo.stack(specimen.patch, specimen.base);
+            let sources = runner.planter.sources(&stack)?;
+            if kind == Kind::Correct {
+                correct::check_marks(runner.course, sources)
+                    .map_err(|problem| problem.at(&specimen.patch.name))?;
+            }
         }
         done.push(format!("{} {what}", specimens.len()));
     }

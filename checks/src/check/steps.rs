@@ -61,7 +61,7 @@ pub const STEPS: &[Step] = &[
     check("simulated", Tree, 460, reference::simulate_graded_tests),
     check("short-real-threads", Alone, 20, reference::test_short_on_real_threads),
     gate("format", Tree, 10, sources::check_formatting),
-    gate("patches", Handout, 10, samples::apply_patches),
+    gate("patches", Handout, 12, samples::apply_patches),
     gate("clippy", Tree, 420, sources::lint_workspace),
     gate("rustdoc", Tree, 240, sources::check_rustdoc),
     gate("book", Tree, 30, book::build_and_follow_links),

@@ -9,7 +9,8 @@ use crate::problem::Problem;
 use crate::reached::shares;
 use course::{CauseId, Course, root};
 use handout::through::Through;
-use handout::tree;
+use handout::tree::{self, Tree};
+use handout::{editions, solutions};
 use staff::zoo::patch::Kind;
 use std::ffi::OsString;
 use std::num::NonZeroU32;
@@ -124,6 +125,13 @@ fn passes(runner: &ZooRunner, specimen: &Specimen, arguments: &Arguments) -> Res
     let seconds = began.elapsed().as_secs_f64();
     println!("{name}: {failed} of {runs} runs count as failed, {seconds:.1} s");
     Ok(runs > 0 && failed == 0)
+}
+
+/// Checks that a variation's marks are valid, because its step tests run in a handout.
+pub fn check_marks(course: &Course, sources: Tree) -> Result<(), Problem> {
+    let marked = tree::take_sources(&mut editions::with_names(sources)?);
+    solutions::sources(&marked, &Through::nothing(course).everything())?;
+    Ok(())
 }
 
 /// Prints and counts the step tests that fail in a handout with the variation. They call only what
