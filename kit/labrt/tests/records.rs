@@ -10,7 +10,7 @@ mod framework;
 use labrt::channel::{bounded, select, tick, unbounded};
 use labrt::record::{Recording, Replay};
 use labrt::sync::atomic::{AtomicU64, Ordering::SeqCst};
-use labrt::sync::{Condvar, Mutex, Once, OnceLock, RwLock};
+use labrt::sync::{Condvar, Mutex, Once, OnceLock, ReplySlot, RwLock};
 use labrt::thread::{self, Builder, sleep};
 use labrt::time::{Duration, Instant};
 use labrt::world::{self, Failure, FailureKind, Options, ReplayEnd};
@@ -117,6 +117,30 @@ fn each_receiver_gets_the_same_share_of_a_long_queue() {
         (0..700).for_each(|number| sender.send(number).unwrap());
         drop(sender);
         three(|_| receiver.iter().collect::<Vec<u64>>())
+    });
+}
+
+#[test]
+fn a_slot_that_is_filled_again_wakes_as_often_as_in_the_record() {
+    assert_repeats(|is_replay| {
+        let slot = ReplySlot::empty();
+        // The record lacks this barrier, so a replay fills the slot twice before the first take.
+        let was_taken = std::sync::Barrier::new(if is_replay { 1 } else { 2 });
+        let taken = thread::scope(|scope| {
+            scope.spawn(|| {
+                slot.put(());
+                was_taken.wait();
+                slot.put(());
+            });
+            let first = slot.take(None);
+            was_taken.wait();
+            [first, slot.take(None)]
+        });
+        slot.put(());
+        slot.put(());
+        let of_full_slot = [slot.take(None), slot.take(Some(SHORT))];
+        require(of_full_slot == [Some(()), None], "a full slot drops the next value");
+        format!("{taken:?}")
     });
 }
 
