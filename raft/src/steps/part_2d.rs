@@ -232,21 +232,14 @@ fn step_5_after_the_reply_the_leader_sends_the_rest() {
     skip_if_the_applier_installs();
     let mut leader = leader_with_snapshot();
     let mut peer = follower_with(1, 1, &[1]);
-    let mut snapshot = exchange(&mut leader, &mut peer, 10);
-    assert!(snapshot.is_some(), "a snapshot is due");
-    // A leader may repeat its snapshot, as long as it also sends the entries.
-    for _ in 0..3 {
-        let Some(outbound) = snapshot.take() else { break };
-        let reply = offer(&mut peer, 3, (3, 2));
-        leader.on_snapshot_reply(peer.me, &outbound.sent, Some(reply), Instant::now());
-        snapshot = exchange(&mut leader, &mut peer, 5);
-        if terms_of(&peer.log) == [2, 3] {
-            return;
-        }
-    }
-    assert!(snapshot.is_none(), "S1 has confirmed the snapshot: do not keep sending it");
-    let terms = terms_of(&peer.log);
-    panic!("S1 must get entries 4 and 5 after the snapshot, of the terms [2, 3], not {terms:?}");
+    let sent = exchange(&mut leader, &mut peer, 10).expect("a snapshot is due").sent;
+    let reply = offer(&mut peer, 3, (3, 2));
+    leader.on_snapshot_reply(peer.me, &sent, Some(reply), Instant::now());
+    let again = exchange(&mut leader, &mut peer, 5);
+    // A leader may repeat its snapshot later, when it has sent the entries.
+    let goes_on = again.is_none() || peer.log.last() > Index(3);
+    assert!(goes_on, "S1 has confirmed the snapshot: send the entries after it, not the snapshot");
+    assert_eq!(terms_of(&peer.log), [2, 3], "S1 must get entries 4 and 5 after the snapshot");
 }
 
 #[test]
