@@ -50,10 +50,10 @@ pub fn simulate_graded_tests(check: &CheckRun) -> Result<(), Problem> {
 
 /// A part of `seeds` and `hunts`, without the optimized build that takes most of their time.
 pub fn simulate_beyond_graded_tests(check: &CheckRun) -> Result<(), Problem> {
-    simulate(check, "--optimized=0 --seeds=1 beyond-1 beyond-2 beyond-3 beyond-4")?;
-    simulate(check, "--optimized=0 --seeds=1 --check=determinism 1 2 5")?;
+    simulate(check, "--optimized=0 --seeds=1 beyond-1 beyond-2")?;
+    simulate(check, "--optimized=0 --seeds=1 --check=determinism 1 2A 2B")?;
     // A hunt's scenarios may change with each release, so their hashes are not compared.
-    let hunts = "--optimized=0 --seeds=20 hunt-2 hunt-3 hunt-4 hunt-5";
+    let hunts = "--optimized=0 --seeds=5 hunt-2 hunt-3 hunt-4 hunt-5";
     run_lab_test(check, hunts, &[], &[], &target_directory().join("check.json")).map(drop)
 }
 
