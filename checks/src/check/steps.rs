@@ -66,7 +66,7 @@ pub const STEPS: &[Step] = &[
     gate("rustdoc", Tree, 240, sources::check_rustdoc),
     gate("book", Tree, 30, book::build_and_follow_links),
     gate("old-programs", Tree, 150, compatibility::check_old_programs),
-    part_for_gate("few-seeds", Tree, 120, reference::simulate_beyond_graded_tests),
+    part_for_gate("few-seeds", Tree, 70, reference::simulate_beyond_graded_tests),
     check_all("seeds", Tree, 990, reference::simulate_many_seeds),
     check_all("hunts", Tree, 120, hunts::hunt_on_reference),
     check_all("editions", Tree, 290, editions::check_reference),
