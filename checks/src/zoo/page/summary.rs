@@ -22,7 +22,7 @@ pub fn add(page: &mut String, lab: &str, rows: &[Row]) {
     );
     add(
         &format!("make test-{lab}"),
-        "the course's tests once, on real threads (here up to three of them)",
+        "the course's tests once, on real threads (at most three tests per bug)",
         real_threads_share(rows),
     );
     let share = |suites: &[Suite]| {
@@ -31,7 +31,7 @@ pub fn add(page: &mut String, lab: &str, rows: &[Row]) {
     };
     add(
         &format!("make sim-{lab} SEEDS={seeds}"),
-        &format!("the same with {seeds} seeds, simulated"),
+        &format!("the course's tests with {seeds} seeds, simulated"),
         share(&[Suite::Graded]),
     );
     if rows.iter().any(Row::has_run_beyond) {

@@ -50,7 +50,7 @@ fn the_page_has_the_key_the_kills_and_the_survivors() {
         "- `waits` on reference: it waits; 200 seeds.",
         "| `votes-twice` | reference | 1 of 10 | 0 of 10 |",
         "| `make test-2 MODE=sim` | the course's tests once, simulated | 5 % |",
-        "| `make sim-2 SEEDS=40` | the same with 40 seeds, simulated | 50 % |",
+        "| `make sim-2 SEEDS=40` | the course's tests with 40 seeds, simulated | 50 % |",
         "| `make sim TEST=\"2 beyond-2\" SEEDS=40` | beyond the course as well, 40 seeds | 50 % |",
     ] {
         assert!(page.lines().any(|it| it == line), "no line {line:?} in\n{page}");
