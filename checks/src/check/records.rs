@@ -12,7 +12,7 @@ use std::fs;
 use std::path::Path;
 use trace::Event;
 
-/// The gate replays some short tests. In the sweep, each lab is a case.
+/// `make check-all` replays some short tests. In the sweep, each lab is a case.
 pub fn record_and_replay(check: &CheckRun) -> Result<(), Problem> {
     let tests = if check.case.is_empty() { SHORT_TESTS } else { check.case };
     let json = target_directory().join("check.json");
