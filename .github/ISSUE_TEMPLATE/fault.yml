@@ -8,7 +8,7 @@ body:
     attributes:
       label: Version
       description: What `cargo lab --version` prints.
-      placeholder: "2026.8"
+      placeholder: "2026.9"
     validations:
       required: true
   - type: input
