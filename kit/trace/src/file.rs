@@ -10,7 +10,7 @@
 pub use crate::annotated::{AnnotatedTrace, Extras};
 #[allow(deprecated)]
 pub use crate::earlier::{ReadError, is_meant};
-use crate::event::Event;
+use crate::event::{Event, EventKind};
 pub use crate::group::{Group, Header, name_parts, selects_server};
 use crate::states;
 use serde::{Deserialize, Serialize};
@@ -216,28 +216,46 @@ fn read_lines(
     let header = read_header(&first, number).map_err(io::Error::other)?;
     let mut trace = AnnotatedTrace::from(Trace { header, events: Vec::new(), cut_off: None });
     let mut answers = BTreeMap::new();
-    for line in lines {
-        let event = match line {
+    while let Some(line) = lines.next() {
+        let (problem, damaged) = match line {
             Ok((_, line)) if !is_wanted(&line) => continue,
-            Ok((number, line)) => serde_json::from_slice(&line)
-                .map(|event| (event, line))
-                .map_err(|error| format!("line {number} is not an event ({error})")),
-            Err(error) if is_too_long(&error) => Err(error.to_string()),
+            Ok((number, line)) => match serde_json::from_slice(&line) {
+                Ok(event) => {
+                    trace.add(event, &line, &mut answers);
+                    continue;
+                }
+                Err(error) => (format!("line {number} is not an event ({error})"), line),
+            },
+            Err(error) if is_too_long(&error) => (error.to_string(), Vec::new()),
             Err(error) => return Err(error),
         };
-        match event {
-            Ok((event, line)) => trace.add(event, &line, &mut answers),
-            Err(problem) => {
-                trace.trace.cut_off = Some(format!(
-                    "{problem}: the file is truncated or damaged there. The {} events before it \
-                     were read",
-                    trace.events.len()
-                ));
-                break;
-            }
-        }
+        trace.trace.cut_off = Some(format!(
+            "{problem}: the file is truncated or damaged there. The {} events before it were \
+             read{}",
+            trace.events.len(),
+            unread_failure(&damaged, lines).unwrap_or_default()
+        ));
+        break;
     }
     Ok(trace)
+}
+
+/// Returns a sentence about a failure that the damaged line or a later one records. Without it,
+/// the events before the damage would look like those of a run that passed.
+fn unread_failure(
+    damaged: &[u8],
+    later: impl Iterator<Item = io::Result<(u64, Vec<u8>)>>,
+) -> Option<String> {
+    let is_failure = |line: &[u8]| String::from_utf8_lossy(line).contains(r#""what":"violated""#);
+    if is_failure(damaged) {
+        return Some(String::from(". The damaged line records a failure"));
+    }
+    let (number, line) = later.map_while(Result::ok).find(|(_, line)| is_failure(line))?;
+    let Ok(Event { what: EventKind::Violated { text, .. }, .. }) = serde_json::from_slice(&line)
+    else {
+        return Some(format!(". Line {number} records a failure, but is damaged too"));
+    };
+    Some(format!(". Line {number} records a failure: {}", text.lines().next().unwrap_or_default()))
 }
 
 #[inline]

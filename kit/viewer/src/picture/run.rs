@@ -186,8 +186,8 @@ impl StringTable {
 /// Returns what a reader must know about the file.
 fn file_notice(trace: &Trace) -> Option<String> {
     match &trace.cut_off {
-        Some(_) => Some(format!(
-            "The event file is incomplete: it ends after {} events",
+        Some(problem) => Some(format!(
+            "The event file is incomplete: it ends after {} events, because {problem}",
             trace.events.len()
         )),
         None if crate::gaps::gap(trace).is_some() => {

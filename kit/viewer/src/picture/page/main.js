@@ -167,7 +167,9 @@ function headline(data, run) {
   if (data.failure) return data.failure.split("\n", 1)[0];
   if (data.commentary.has_passed) return data.commentary.comments[0] || "This run passed.";
   if (data.history) return data.history.reason ?? `The history is ${data.history.verdict}.`;
-  return run?.count ? "This run contains no failure." : "This file contains no events.";
+  if (!run?.count) return "This file contains no events.";
+  if (data.notices.length) return "The events shown contain no failure.";
+  return "This run contains no failure.";
 }
 
 function viewsOf(data, runs, page) {
