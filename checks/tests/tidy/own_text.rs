@@ -38,6 +38,7 @@ const READERS: &[(&str, &str)] = &[
     ("kit/lab/src/book", "the guide, and the pages that mdbook builds"),
     ("kit/lab/src/cli/help.rs", "the pages of help"),
     ("kit/lab/src/cli/mits_targets.rs", "the targets in course.toml"),
+    ("kit/lab/src/events/verdict.rs", "the failures in files of events, which have no id"),
     ("kit/lab/src/guide.rs", "the guide"),
     ("kit/lab/src/log/follow.rs", "the names of folders"),
     ("kit/lab/src/log_topics.rs", "the student's source code"),

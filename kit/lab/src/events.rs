@@ -1,29 +1,27 @@
 //! `lab events`: summarizes a file of events and checks it against the paper's rules, as the test
 //! that wrote it did. It can also convert the file for another viewer.
 
+mod verdict;
+
 use crate::exit::{CommandError, Exit};
 use crate::report::console::Console;
 use crate::text::{printable, short, without_controls};
 use crate::user_files;
 use course::SortedMap;
 use course::settings::ExportFormat;
-use rules::{Groups, Violation};
 use std::fmt::Write;
 use std::path::Path;
+use trace::EventKind;
 use trace::file::{self, AnnotatedTrace, Trace};
-use trace::{Event, EventKind};
+use verdict::Verdict;
 use viewer::{perfetto, shiviz};
-
-/// The first event that breaks a rule, with the violation. If the file lacks some events, the rules
-/// cannot be applied, and the error says why.
-type FirstViolation<'t> = Result<Option<(&'t Event, Violation)>, String>;
 
 /// Reads the file and prints a summary. The exit code reports a failure if a rule is broken.
 pub fn events(path: &Path) -> Result<Exit, CommandError> {
     let trace = read(path)?;
-    let violation = find_violation(&trace);
-    Console::open().print(&without_controls(&describe(&trace, &violation)));
-    Ok(if let Ok(Some(_)) = violation { Exit::Failed } else { Exit::Passed })
+    let verdict = Verdict::of(&trace);
+    Console::open().print(&without_controls(&format!("{}{verdict}", summary(&trace))));
+    Ok(if verdict.is_failure() { Exit::Failed } else { Exit::Passed })
 }
 
 /// Writes the events for another viewer next to the file, and explains how to open them there.
@@ -42,6 +40,7 @@ pub fn export(path: &Path, viewer: ExportFormat) -> Result<String, CommandError>
     let written = path.with_file_name(name);
     user_files::write(&written, &text, mark)?;
     let cut_off = trace.cut_off.map(|problem| format!("  {problem}\n")).unwrap_or_default();
+    let cut_off = without_controls(&cut_off);
     Ok(format!("{}: open it at {address}\n{cut_off}", short(&written).display()))
 }
 
@@ -55,22 +54,7 @@ fn read(path: &Path) -> Result<AnnotatedTrace, CommandError> {
     Ok(read.map_err(|error| format!("{}: {error}", path.display()))?)
 }
 
-fn find_violation(trace: &AnnotatedTrace) -> FirstViolation<'_> {
-    let first = trace.events.first().map_or(1, |event| event.number);
-    if first > 1 {
-        let why = format!("the first {} events are missing (EVENTS=1 writes all)", trace.missing());
-        return Err(why);
-    }
-    if let Some((event, _)) = trace.events.iter().zip(1..).find(|(it, place)| it.number != *place) {
-        return Err(format!("events are missing before event {}", event.number));
-    }
-    let mut rules = Groups::new(&trace.header);
-    Ok(trace.events.iter().find_map(|event| {
-        Some((event, rules.see_with(event, trace.denials.contains(&event.number))?))
-    }))
-}
-
-fn describe(trace: &Trace, violation: &FirstViolation<'_>) -> String {
+fn summary(trace: &Trace) -> String {
     let file::Header { test, seed, servers, simulated, kit, .. } = &trace.header;
     let test = printable(test);
     let mode = if *simulated { "simulated" } else { "real threads" };
@@ -87,14 +71,6 @@ fn describe(trace: &Trace, violation: &FirstViolation<'_>) -> String {
     if let Some(problem) = &trace.cut_off {
         let _ = writeln!(text, "  {problem}");
     }
-    let _ = match violation {
-        Ok(None) => writeln!(text, "  no invariant is violated in these {count} events"),
-        Err(why) => writeln!(text, "  not checked against the invariants: {why}"),
-        Ok(Some((event, violation))) => {
-            let (number, at) = (event.number, event.at.as_secs_f64());
-            writeln!(text, "  event {number}, at {at:.6} s, violates an invariant: {violation}")
-        }
-    };
     text
 }
 

@@ -22,6 +22,7 @@
 //! | `write PATH X`                | write X to this file                                         |
 //! | `record PATH TEST 7 KIT CPU`  | write a record of a failed seed; the last two are optional   |
 //! | `edit PATH OTHER A -> B`      | write the file OTHER to PATH, with B instead of each A       |
+//! | `keep PATH OTHER 2 9`         | write the first line of OTHER, and its events 2 to 9         |
 //! | `given PATH FILE`             | link to a file or folder in `kit/lab/tests`                  |
 //! | `stored PATH COMMIT/FILE`     | copy a file or folder out of an archive in `tests/stored`    |
 //!
@@ -102,6 +103,12 @@ fn files_of_earlier_releases() {
     check(include_str!("cases/stored-2026.5.txt"));
     check(include_str!("cases/stored-2026.6.txt"));
     check(include_str!("cases/stored-2026.7.txt"));
+    check(include_str!("cases/stored-2026.8.txt"));
+}
+
+#[test]
+fn verdicts_of_stored_events() {
+    check(include_str!("cases/stored-events.txt"));
 }
 
 #[test]
@@ -220,6 +227,16 @@ fn record_of(words: &str) -> Vec<u8> {
     bytes
 }
 
+/// Returns a file of events with only some of them. `words` names the file, the first event and
+/// the last one.
+fn some_events(words: &str, bench: &Bench) -> String {
+    let words: Vec<&str> = words.split(' ').collect();
+    let number = |word: &str| word.parse::<usize>().expect("a number");
+    let text = fs::read_to_string(bench.file(words[0])).expect("a file of events");
+    let lines: Vec<&str> = text.split_inclusive('\n').collect();
+    lines[0].to_owned() + &lines[number(words[1])..=number(words[2])].concat()
+}
+
 fn holds_of(step: &str, ran: &Ran, bench: &Bench) -> bool {
     let (verb, words) = step.split_once(' ').expect("a step has a verb and more words");
     let words = text(words);
@@ -260,6 +277,7 @@ fn holds_of(step: &str, ran: &Ran, bench: &Bench) -> bool {
             let other = fs::read_to_string(bench.file(other)).unwrap_or_default();
             other.contains(old) && fs::write(new(), other.replace(old, instead)).is_ok()
         }
+        "keep" => fs::write(new(), some_events(rest, bench)).is_ok(),
         "given" => symlink(course::root().join("kit/lab/tests").join(rest), new()).is_ok(),
         "stored" => fs::rename(bench.stored(rest), new()).is_ok(),
         _ => panic!("unknown step: {step}"),

@@ -1,0 +1,185 @@
+//! The verdict on a file of events. It combines what this kit's check finds with the failures that
+//! the file records, because the check cannot repeat all of those.
+
+use course::{CauseId, RELEASE};
+use rules::{Groups, Rule, Violation};
+use std::fmt;
+use trace::file::AnnotatedTrace;
+use trace::{Event, EventKind};
+
+/// The first release whose events have the field `denies`.
+const FIRST_WITH_DENIALS: (u32, u32) = (2026, 8);
+
+pub(super) struct Verdict<'t> {
+    trace: &'t AnnotatedTrace,
+    /// Says which events are missing. The invariants can be checked only if none is.
+    gap: Option<String>,
+    /// The first violation that the check finds.
+    found: Option<Found<'t>>,
+    /// In a file without the field `denies`: a refusal that is a violation if it denies an entry.
+    /// The releases that wrote such files counted it as one.
+    refusal: Option<Found<'t>>,
+}
+
+/// A violation, and the event that shows it.
+struct Found<'t> {
+    event: &'t Event,
+    violation: Violation,
+}
+
+/// A failure that the test wrote into the file.
+struct Recorded<'t> {
+    event: &'t Event,
+    text: &'t str,
+    evidence: &'t [u64],
+}
+
+impl<'t> Verdict<'t> {
+    pub(super) fn of(trace: &'t AnnotatedTrace) -> Verdict<'t> {
+        let gap = missing_events(trace);
+        if gap.is_some() {
+            return Verdict { trace, gap, found: None, refusal: None };
+        }
+        let found = first_violation(trace, |event| trace.denials.contains(&event.number));
+        let is_found = |event: &Event| found.as_ref().is_some_and(|it| it.event == event);
+        let refusal = doubtful_refusal(trace).filter(|refusal| !is_found(refusal.event));
+        Verdict { trace, gap, found, refusal }
+    }
+
+    /// Whether a complete file violates an invariant on messages, for this kit or for its writer.
+    pub(super) fn is_failure(&self) -> bool {
+        // The check of messages always names the event at which it failed.
+        let is_of_check = |it: Recorded<'_>| it.is_on_messages() && !it.evidence.is_empty();
+        let is_recorded = self.gap.is_none() && self.recorded().any(is_of_check);
+        is_recorded || self.found.is_some() || self.refusal.is_some()
+    }
+
+    fn recorded(&self) -> impl Iterator<Item = Recorded<'t>> {
+        self.trace.events.iter().filter_map(Recorded::of)
+    }
+
+    fn is_clean(&self) -> bool {
+        self.gap.is_none() && !self.is_failure() && self.recorded().next().is_none()
+    }
+
+    fn why_not_repeated(&self, recorded: &Recorded<'_>) -> String {
+        let is_earlier = |found: &Found<'_>| recorded.evidence.last() >= Some(&found.event.number);
+        if !recorded.is_on_messages() {
+            String::from("not checked again: this command checks only the invariants on messages")
+        } else if self.gap.is_some() {
+            String::from("not checked again: the check needs all events")
+        } else if recorded.is(self.refusal.as_ref()) {
+            format!("not checked again: {}", self.too_old())
+        } else if self.found.as_ref().is_some_and(is_earlier) {
+            String::from("not checked again: the check stops at the first violation")
+        } else {
+            format!("not confirmed: the check of version {RELEASE} does not find this violation")
+        }
+    }
+
+    fn too_old(&self) -> String {
+        let version = &self.trace.header.kit;
+        format!(
+            "the file is too old. Version {version} did not write the field `denies`, which says \
+             whether a refusal denies an entry"
+        )
+    }
+
+    /// Returns the refusal, unless a recorded failure already describes it.
+    fn unrecorded_refusal(&self) -> Option<&Found<'t>> {
+        self.refusal.as_ref().filter(|refusal| !self.recorded().any(|it| it.is(Some(refusal))))
+    }
+}
+
+impl fmt::Display for Verdict<'_> {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.is_clean() {
+            let count = self.trace.events.len();
+            return match self.trace.cut_off {
+                None => writeln!(out, "  no invariant is violated in these {count} events"),
+                Some(_) => writeln!(out, "  the invariants hold as far as the file was read"),
+            };
+        }
+        if let Some(gap) = &self.gap {
+            writeln!(out, "  not checked against the invariants: {gap}")?;
+        }
+        if let Some(Found { event, violation }) = &self.found {
+            writeln!(out, "  {} violates an invariant: {violation}", name_of(event))?;
+        }
+        if let Some(Found { event, .. }) = self.unrecorded_refusal() {
+            let claim = Rule::Keeps.claim();
+            writeln!(out, "  {} may violate an invariant: {claim}", name_of(event))?;
+            writeln!(out, "  not checked: {}", self.too_old())?;
+        }
+        for recorded in self.recorded().filter(|it| !it.is(self.found.as_ref())) {
+            let text = recorded.text.trim_end().replace('\n', "\n    ");
+            writeln!(out, "  {} records a failure: {text}", name_of(recorded.event))?;
+            writeln!(out, "  {}", self.why_not_repeated(&recorded))?;
+        }
+        Ok(())
+    }
+}
+
+impl<'t> Recorded<'t> {
+    fn of(event: &'t Event) -> Option<Recorded<'t>> {
+        let EventKind::Violated { text, evidence, .. } = &event.what else { return None };
+        Some(Recorded { event, text, evidence })
+    }
+
+    /// Whether the check has found the same violation at the same event.
+    fn is(&self, found: Option<&Found<'_>>) -> bool {
+        let Some(Found { event, violation }) = found else { return false };
+        let is_same_rule = violation.rule.is_some_and(|rule| self.names(rule.id()));
+        is_same_rule && self.evidence.last() == Some(&event.number)
+    }
+
+    fn is_on_messages(&self) -> bool {
+        CauseId::ALL.iter().any(|cause| cause.is_rule_on_messages() && self.names(*cause))
+    }
+
+    fn names(&self, invariant: CauseId) -> bool {
+        without_part(self.text).starts_with(without_part(invariant.claim()))
+    }
+}
+
+/// Removes a leading part such as `2C: `, because each edition has its own name for it.
+fn without_part(text: &str) -> &str {
+    match text.split_once(": ") {
+        Some((part, rest)) if !part.contains(' ') => rest,
+        _ => text,
+    }
+}
+
+fn name_of(event: &Event) -> String {
+    format!("event {}, at {:.6} s,", event.number, event.at.as_secs_f64())
+}
+
+fn missing_events(trace: &AnnotatedTrace) -> Option<String> {
+    if trace.events.first()?.number > 1 {
+        let count = trace.missing();
+        return Some(format!("the first {count} events are missing (EVENTS=1 writes all)"));
+    }
+    let (event, _) = trace.events.iter().zip(1..).find(|(it, place)| it.number != *place)?;
+    Some(format!("events are missing before event {}", event.number))
+}
+
+fn first_violation(trace: &AnnotatedTrace, denies: impl Fn(&Event) -> bool) -> Option<Found<'_>> {
+    let mut rules = Groups::new(&trace.header);
+    trace.events.iter().find_map(|event| {
+        let violation = rules.see_with(event, denies(event))?;
+        Some(Found { event, violation })
+    })
+}
+
+fn doubtful_refusal(trace: &AnnotatedTrace) -> Option<Found<'_>> {
+    if release_of(&trace.header.kit)? >= FIRST_WITH_DENIALS {
+        return None;
+    }
+    first_violation(trace, |_| true).filter(|found| found.violation.rule == Some(Rule::Keeps))
+}
+
+/// Returns the year and the number of a version such as `2026.5, edition 2026`.
+fn release_of(version: &str) -> Option<(u32, u32)> {
+    let (year, number) = version.split(',').next()?.split_once('.')?;
+    Some((year.parse().ok()?, number.parse().ok()?))
+}
