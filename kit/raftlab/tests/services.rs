@@ -4,6 +4,7 @@
 
 use labdisk::{Options, Sync};
 use raftlab::Config;
+use raftlab::local_cluster::LocalCluster;
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::{BufRead, BufReader, Write};
@@ -95,6 +96,40 @@ fn the_client_takes_and_shows_versions() {
     assert!(cluster.wait().unwrap().success());
     let (code, said) = client("kvraft1", "put x b 1 --timeout=1");
     assert!(code == 1 && said.contains("its outcome is unknown"), "{said}");
+}
+
+#[test]
+fn a_stored_cluster_of_2026_keeps_its_values_and_versions() {
+    let folder = tempfile::tempdir().unwrap();
+    let sample = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/kit-39d43d2");
+    restore(&sample, folder.path());
+    let mut cluster = start(folder.path(), "kvraft1", &[]);
+    // The help appears when the cluster has a leader.
+    let mut help = BufReader::new(cluster.stdout.take().unwrap());
+    help.read_line(&mut String::new()).unwrap();
+    let expected = fs::read_to_string(sample.join("expected.txt")).unwrap();
+    for exchange in expected.split("get ").skip(1) {
+        let (key, answer) = exchange.split_once('\n').unwrap();
+        let mut client = Command::new(env!("CARGO_BIN_EXE_raftlab-client"));
+        client.arg("--config").arg(folder.path().join("cluster.toml"));
+        let (code, said) = result(client.args(["--timeout=60", "get", key]).output().unwrap());
+        assert!(code == 0 && said.starts_with(answer), "{key}: {said}");
+    }
+    assert!(cluster.wait().unwrap().success());
+}
+
+/// Creates a cluster of three servers with the stored disks of the cluster `sample`.
+fn restore(sample: &Path, folder: &Path) {
+    // This finds free ports and writes `cluster.toml`. It starts nothing.
+    LocalCluster::open(folder, 3, SERVICE_LINE).unwrap();
+    let config = folder.join("cluster.toml");
+    fs::write(&config, fs::read_to_string(&config).unwrap().replace("play", "sample")).unwrap();
+    for id in 0..3 {
+        let data = folder.join(format!("data/server-{id}"));
+        fs::create_dir_all(&data).unwrap();
+        fs::copy(sample.join(format!("server-{id}.journal")), data.join("journal")).unwrap();
+        fs::copy(sample.join(format!("server-{id}.json")), data.join("members.json")).unwrap();
+    }
 }
 
 #[test]
