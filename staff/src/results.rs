@@ -144,6 +144,7 @@ mod tests {
             ("e1ff83c/results/failed-on-threads.json", "failed", 1, 0),
             ("eb60174/results/failed-on-threads.json", "failed", 1, 0),
             ("eb60174/results/mr-failed.json", "failed", 1, 0),
+            ("39d43d2/results/denied.json", "failed", 1, 0),
         ] {
             let results = Results::read(&read_stored(file)).expect("valid");
             let passed = results.tests.iter().filter(|it| it.runs.iter().all(has_passed));

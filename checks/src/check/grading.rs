@@ -5,6 +5,7 @@
 //! share the build of the kit that `make grade` keeps.
 
 use super::CheckRun;
+use super::compatibility::unpack_stored;
 use super::programs::{empty_folder, output};
 use crate::problem::Problem;
 use checks::tools::answer;
@@ -87,7 +88,20 @@ pub fn grade_with_two_workers(check: &CheckRun) -> Result<(), Problem> {
     let scratch = scratch_folder()?;
     scratch.grade_class(&Grading { in_sandbox: has_sandbox(check), ..WITH_TWO_WORKERS })?;
     scratch.check_appeal(WITH_TWO_WORKERS.out)?;
+    check_stored_appeal()?;
     Ok(remove(&scratch.path)?)
+}
+
+/// A run that failed in a grading of 2026.8 fails again, on the sources that were stored with it.
+fn check_stored_appeal() -> Result<(), Problem> {
+    let stored = unpack_stored("39d43d2", "workers")?;
+    let mut make = Command::new("make");
+    make.args(["appeal", "STUDENT=12", "TEST=basic_agree"]).current_dir(root());
+    let said = run_and_echo(make.arg(format!("OUT={}", stored.join("term/grades").display())))?;
+    require_text("the appeal", &said, "Replaying basic_agree_2b with seed 7000.")?;
+    require_text("the appeal", &said, "The run failed as it did in grading.")?;
+    // `make clean` would keep a folder with grades.
+    Ok(remove(&stored)?)
 }
 
 fn scratch_folder() -> Result<GradingFolder, Problem> {

@@ -8,6 +8,7 @@ mod faults;
 mod reports;
 mod rosters;
 mod saved;
+mod stored;
 
 use serde_json::Value;
 use std::path::PathBuf;
@@ -70,11 +71,15 @@ impl Office {
     }
 
     fn command(&self, arguments: &str) -> Command {
+        self.staff(&format!("grade {arguments}"))
+    }
+
+    fn staff(&self, arguments: &str) -> Command {
         let fake = course::root().join("staff/tests/grading/fake");
         let path = env::var_os("PATH").unwrap_or_default();
         let path = env::join_paths(iter::once(fake.clone()).chain(env::split_paths(&path)));
         let mut staff = Command::new(self.at("target/debug/staff"));
-        staff.arg("grade").args(arguments.split(' ')).current_dir(&self.0);
+        staff.args(arguments.split(' ')).current_dir(&self.0);
         course::Make::clear(&mut staff);
         staff.env("PATH", path.expect("a valid path")).env("CARGO", fake.join("cargo"));
         staff.env("HOME", self.0.path()).stdout(Stdio::piped()).stderr(Stdio::piped());

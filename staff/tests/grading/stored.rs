@@ -1,0 +1,56 @@
+//! The grades that 2026.8 stored (`kit/lab/tests/stored`) are read, and keep their points.
+
+use crate::{Office, expect_exit};
+use std::fs;
+use std::process::Command;
+
+/// Returns an office with the contents of a stored folder. Its grades are in `grades`.
+fn office_with(folder: &str) -> Office {
+    let office = Office::with(&[]);
+    let mut tar = Command::new("tar");
+    tar.arg("-xzf").arg(course::root().join("kit/lab/tests/stored/39d43d2.tar.gz"));
+    tar.arg("--strip-components=2").arg(format!("39d43d2/{folder}"));
+    assert!(tar.current_dir(&office.0).status().expect("tar runs").success());
+    office
+}
+
+/// Checks that a command leaves these files as they are, and writes them again if they are gone.
+fn assert_rewrites(office: &Office, staff: &mut Command, files: &[&str]) {
+    let read = || Vec::from_iter(files.iter().map(|file| office.read(file)));
+    let stored = read();
+    expect_exit(staff, 0);
+    assert_eq!(read(), stored);
+    for file in files {
+        fs::remove_file(office.at(file)).expect("writable");
+    }
+    expect_exit(staff, 0);
+    assert_eq!(read(), stored);
+}
+
+#[test]
+fn a_term_keeps_its_rows_its_corrections_and_its_gradebook() {
+    let office = office_with("term");
+    let mut staff = office.command("--rules=2a.toml --out=grades --roster=roster.csv");
+    staff.arg("--column=Lab 2A");
+    assert_rewrites(&office, &mut staff, &["grades/grades.csv", "grades/gradebook.csv"]);
+    assert!(office.read("grades/grades.csv").contains("\nLee-Bo_12,90,200,90,0,"));
+
+    office.write("grades/corrections.csv", "student,part,points,change,reason\n");
+    expect_exit(&mut staff, 0);
+    assert!(office.read("grades/grades.csv").contains("\nLee-Bo_12,100,200,100,0,"));
+}
+
+#[test]
+fn a_late_team_of_gradescope_keeps_its_rows() {
+    let office = office_with("gradescope");
+    let mut staff = office.command("--rules=grade.toml --out=grades");
+    assert_rewrites(&office, &mut staff, &["grades/grades.csv"]);
+}
+
+/// No run has this seed, so nothing is replayed. The check `workers` replays a stored run.
+#[test]
+fn an_appeal_lists_the_stored_seeds() {
+    let office = office_with("term");
+    let said = expect_exit(&mut office.staff("appeal --student=12 --out=grades --seed=1"), 64);
+    assert!(said.contains("2B  basic_agree_2b failed with seed 7000\n"), "{said}");
+}
