@@ -82,7 +82,7 @@ fn finish_part(
     print(&solution::where_to_compare(part));
     if tracked::is_in_tree() && root().ancestors().any(|folder| folder.join(".git").exists()) {
         print(&format!(
-            "save  commit your code and {}, which lists the finished parts\n",
+            "save  commit your code and {} (docs/setup.md#save-your-work)\n",
             tracked::FILE
         ));
     }

@@ -14,6 +14,9 @@ use std::path::{Path, PathBuf};
 /// A refusal lists only this many losses.
 const MAX_LOSSES_SHOWN: usize = 10;
 
+/// The advice for a clone that is too old. Git needs options if the clone has local commits.
+const PULL: &str = "pull a newer version (docs/setup.md#pull-a-newer-version)";
+
 /// Refuses a folder that is not a student's tree of this edition, or that has a later version.
 pub fn check_folder(directory: &Path) -> Result<(), Error> {
     let refuse = |why: String| Err(Error::Refused(format!("{} {why}", directory.display())));
@@ -22,7 +25,7 @@ pub fn check_folder(directory: &Path) -> Result<(), Error> {
         return refuse(format!("is not a workspace that {MAKE} learn or {MAKE} handout has made"));
     };
     if is_clone(directory) {
-        return refuse("is a clone of the kit: upgrade it with git pull".into());
+        return refuse(format!("is a clone of the kit: {PULL}"));
     }
     if canonical(directory).is_ok_and(|directory| directory == root()) {
         return refuse("is this workspace: run the command in the newer handout or clone".into());
@@ -37,7 +40,7 @@ pub fn check_folder(directory: &Path) -> Result<(), Error> {
     }
     let version = version_in(&manifest);
     if release_of(&version) > release_of(RELEASE) {
-        let ours = if is_clone(root()) { "clone: run git pull" } else { "handout" };
+        let ours = if is_clone(root()) { &format!("clone: {PULL}") } else { "handout" };
         return refuse(format!("has version {version}, which is newer than this {ours}"));
     }
     Ok(())
@@ -87,7 +90,7 @@ pub fn check_age(plan: &mut Plan, is_forced: bool) -> Result<(), Error> {
         (Some(_), Some(_)) if is_forced => "This was a downgrade to an earlier commit.",
         (Some(_), Some(_)) => {
             let name = plan.old.root.display();
-            let advice = if plan.new.is_from_clone { "run git pull" } else { "use a newer one" };
+            let advice = if plan.new.is_from_clone { PULL } else { "use a newer one" };
             return Err(Error::Refused(format!(
                 "{name} comes from a later commit of version {RELEASE} than this kit: {advice}, \
                  or add FORCE=1 to downgrade"

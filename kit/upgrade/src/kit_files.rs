@@ -33,8 +33,8 @@ pub fn plan(plan: &mut Plan) -> Result<(), String> {
     if plan.new.files.contains_key(Path::new(file)) && git::would_commit(&old.root, file) {
         plan.remarks.push(format!(
             "A push would publish the answers. To stop that, add the line /{file} to .gitignore,\n\
-             and run `git rm --cached {file}` in your workspace. Earlier commits still \
-             contain them."
+             and run `git rm --cached --force --ignore-unmatch {file}` in your workspace.\n\
+             Earlier commits still contain them."
         ));
     }
     Ok(())

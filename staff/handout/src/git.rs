@@ -22,7 +22,8 @@ pub fn start(tree: &Path) -> Option<String> {
         false => !succeeds(tree, &["rev-parse"]) || succeeds(tree, &["check-ignore", "Cargo.toml"]),
     };
     if !is_ours {
-        return Some("the workspace is in a repository of yours: commit its files there".into());
+        let advice = "commit its files there (docs/setup.md#save-your-work)";
+        return Some(format!("the workspace is in a repository of yours: {advice}"));
     }
     let problem = first_commit(tree).err()?;
     if !has_repository {

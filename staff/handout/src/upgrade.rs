@@ -24,8 +24,8 @@ pub(crate) fn add_release(course: &Course, order: &Order) -> Result<String, Prob
     let uncommitted = git::uncommitted(directory)?;
     if !uncommitted.is_empty() {
         return Err(Problem::Usage(format!(
-            "{name} has files that a release would publish, and nothing was written: commit or \
-             remove them\n{uncommitted}"
+            "{name} has files that a release would publish, and nothing was written: remove \
+             them, or commit them (docs/setup.md#save-your-work)\n{uncommitted}"
         )));
     }
     let release = |old: &OldTree| {
@@ -53,7 +53,8 @@ pub(crate) fn add_release(course: &Course, order: &Order) -> Result<String, Prob
         parts => format!("the solutions of {parts}"),
     };
     Ok(format!(
-        "{report}\nThe release is a new commit there, with {solutions}. Push it to the class."
+        "{report}\nThe release is a new commit there, with {solutions}. Push it to the class \
+         (docs/for-staff.md#fix-the-handout)."
     ))
 }
 

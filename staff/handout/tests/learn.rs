@@ -66,7 +66,7 @@ fn an_empty_repository_is_filled_in_place() {
     fs::write(bench.at(".gitignore"), "/target\n").expect("writable");
     bench.write(".ignore", "/notes\n");
     let report = bench.make("upgrade", &[]).expect("the tree can be upgraded");
-    assert!(report.contains("git rm --cached .solutions"), "{report}");
+    assert!(report.contains("git rm --cached --force --ignore-unmatch .solutions"), "{report}");
     assert_eq!(fs::read_to_string(bench.at(".ignore")).expect("it stays"), "/notes\n");
 }
 
