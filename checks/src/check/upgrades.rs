@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Commits, each with an edition.
-const RELEASES: [(&str, &str); 7] = [
+const RELEASES: [(&str, &str); 9] = [
     ("786efc8", "2023"),
     ("b2e19dd", "2023"),
     ("b2e19dd", "2026"),
@@ -21,6 +21,8 @@ const RELEASES: [(&str, &str); 7] = [
     ("e1ff83c", "2026"),
     ("eb60174", "2023"),
     ("eb60174", "2026"),
+    ("39d43d2", "2023"),
+    ("39d43d2", "2026"),
 ];
 
 /// The files that the student changes, each with the folder that has the change if the kit has

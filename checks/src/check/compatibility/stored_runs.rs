@@ -23,7 +23,7 @@ struct StoredRuns {
     records: &'static [(&'static str, &'static str)],
 }
 
-const STORED: [StoredRuns; 3] = [
+const STORED: [StoredRuns; 4] = [
     StoredRuns {
         release: "2026.5",
         commit: "b2e19dd",
@@ -54,6 +54,13 @@ const STORED: [StoredRuns; 3] = [
             ("2023", "mapreduce/kept-simulated/choices.txt"),
             ("2023", "mapreduce/record.bin"),
         ],
+    },
+    StoredRuns {
+        release: "2026.8",
+        commit: "39d43d2",
+        scenarios: &["scenarios/coarse-clock.txt", "scenarios/lost-entries.txt"],
+        bugs: &["bug.patch"],
+        records: &[("2023", "kept-denial/choices.txt")],
     },
 ];
 
