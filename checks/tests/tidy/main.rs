@@ -29,4 +29,5 @@ mod shared_target;
 mod translations;
 mod unrecorded;
 mod unsafe_code;
+mod unused_code;
 mod workspace;

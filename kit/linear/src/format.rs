@@ -68,10 +68,12 @@ pub struct NotRepresentable(String);
 
 /// Reads a file in any of the formats and encodings. Its registers must contain integers;
 /// [`File::read`] also accepts strings. A read without a value counts as pending.
+#[inline]
 pub fn read(bytes: &[u8], cas: FailedCas) -> Result<Recording, Malformed> {
     File::read(bytes, cas)?.into_recording()
 }
 
+#[inline]
 fn read_file(bytes: &[u8], cas: FailedCas) -> Result<File, Malformed> {
     let (text, damage) = encoding::decode(bytes)?;
     let kind = Syntax::detect(&text).map_err(|unknown| damage.clone().unwrap_or(unknown))?;
@@ -102,6 +104,7 @@ enum Syntax {
 impl Syntax {
     /// Recognizes the format of a file from its beginning. A log may begin with other lines. A file
     /// without text is a history without operations.
+    #[inline]
     fn detect(text: &str) -> Result<Syntax, Malformed> {
         let Some((number, _)) = non_blank_lines(text).next() else { return Ok(Syntax::Json) };
         let is_log = || non_blank_lines(text).any(|(_, line)| jepsen::is_log_or_event_line(line));
@@ -114,6 +117,7 @@ impl Syntax {
     }
 
     /// Returns the format of a file or a line that begins with this text.
+    #[inline]
     fn detect_from_start(text: &str) -> Option<Syntax> {
         // The beginning may contain the brackets of open lists.
         let first =
@@ -128,6 +132,7 @@ impl Syntax {
         }
     }
 
+    #[inline]
     fn name(self) -> &'static str {
         match self {
             Syntax::Json => "json",
@@ -140,6 +145,7 @@ impl Syntax {
 impl FromStr for Format {
     type Err = String;
 
+    #[inline]
     fn from_str(name: &str) -> Result<Format, String> {
         match name {
             "json" => Ok(Format::Json),
@@ -151,17 +157,20 @@ impl FromStr for Format {
 }
 
 /// Returns the lines that are not blank, with their numbers from 1.
+#[inline]
 fn non_blank_lines(text: &str) -> impl Iterator<Item = (u64, &str)> {
     (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty())
 }
 
 impl Malformed {
+    #[inline]
     fn at(line: u64, problem: impl Into<String>) -> Malformed {
         Malformed { line, problem: problem.into() }
     }
 
     /// Improves the message of an error in this format. An error at the end of the file is reported
     /// for its last line. If that line is in another format, the message says so.
+    #[inline]
     fn refine_for_file(self, text: &str, kind: Syntax) -> Malformed {
         let numbered = (1..).zip(text.lines()).take(self.line as usize);
         let Some((line, found)) = numbered.last() else { return self };
@@ -180,6 +189,7 @@ impl Malformed {
 }
 
 impl Display for Malformed {
+    #[inline]
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "line {}: {}", self.line, self.problem)
     }
@@ -188,6 +198,7 @@ impl Display for Malformed {
 impl std::error::Error for Malformed {}
 
 impl Display for NotRepresentable {
+    #[inline]
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(&self.0)
     }

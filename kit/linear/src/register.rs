@@ -44,6 +44,7 @@ pub struct History {
 impl History {
     /// Records an operation on the register `key`. If there is only one register, use the name
     /// `""`.
+    #[inline]
     pub fn record(&mut self, key: &str, operation: Timed<Operation>) {
         if !key.is_empty() || !self.keys.is_empty() {
             self.keys.resize(self.operations.len(), String::new());
@@ -53,26 +54,31 @@ impl History {
     }
 
     /// Returns the name of an operation's register, or `""` if there is only one.
+    #[inline]
     pub fn key(&self, operation: usize) -> &str {
         self.keys.get(operation).map_or("", String::as_str)
     }
 
     /// Checks whether the history is linearizable.
+    #[inline]
     pub fn check(&self, limits: &Limits<'_>) -> Checked {
         self.check_with(&INTEGER_SEMANTICS, limits)
     }
 
     /// Checks whether the history is linearizable, for registers with these values.
+    #[inline]
     pub(crate) fn check_with(&self, values: &ValueSemantics, limits: &Limits<'_>) -> Checked {
         check_partitions(&self.partitions(&self.model(values)), limits)
     }
 
     /// Returns the model of registers with these values.
+    #[inline]
     pub(crate) fn model<'a>(&self, values: &'a ValueSemantics) -> RegisterModel<'a> {
         RegisterModel { unit: self.unit, values }
     }
 
     /// Returns the operations by register, without reads whose value is unknown.
+    #[inline]
     pub(crate) fn partitions<'a>(
         &'a self,
         model: &'a RegisterModel<'a>,
@@ -101,6 +107,7 @@ pub(crate) static INTEGER_SEMANTICS: ValueSemantics =
 
 impl ValueSemantics {
     /// Whether an operation is a read that returned without reporting its value.
+    #[inline]
     pub fn is_read_without_value(&self, timed: &Timed<Operation>) -> bool {
         self.none_is_unknown && timed.returned.is_some() && timed.operation == Operation::Read(None)
     }
@@ -126,12 +133,14 @@ pub(crate) trait AsRegisterModel {
 }
 
 impl AsRegisterModel for Register {
+    #[inline]
     fn register_model(&self) -> RegisterModel<'_> {
         RegisterModel { unit: self.unit, values: &INTEGER_SEMANTICS }
     }
 }
 
 impl AsRegisterModel for RegisterModel<'_> {
+    #[inline]
     fn register_model(&self) -> RegisterModel<'_> {
         *self
     }
@@ -142,14 +151,17 @@ impl<R: AsRegisterModel> Model for R {
     type Operation = Operation;
     type State = Option<i64>;
 
+    #[inline]
     fn key(&self, _: &Operation) -> &'static str {
         ""
     }
 
+    #[inline]
     fn initial(&self) -> Option<i64> {
         self.register_model().values.initial
     }
 
+    #[inline]
     fn apply(&self, state: &Option<i64>, operation: &Operation) -> Option<Option<i64>> {
         match *operation {
             Operation::Read(value) => (value == *state).then_some(*state),
@@ -161,6 +173,7 @@ impl<R: AsRegisterModel> Model for R {
         }
     }
 
+    #[inline]
     fn apply_pending(&self, state: &Option<i64>, operation: &Operation) -> Option<Option<i64>> {
         let next = match *operation {
             Operation::Read(_) => None,
@@ -170,6 +183,7 @@ impl<R: AsRegisterModel> Model for R {
         next.filter(|next| next != state)
     }
 
+    #[inline]
     fn is_read_only(&self, operation: &Operation, has_returned: bool) -> bool {
         match *operation {
             Operation::Read(_) => true,
@@ -178,6 +192,7 @@ impl<R: AsRegisterModel> Model for R {
         }
     }
 
+    #[inline]
     fn effect(&self, operation: &Operation, has_returned: bool) -> Effect<Option<i64>> {
         match *operation {
             Operation::Read(value) => Effect::Read(value),
@@ -189,14 +204,17 @@ impl<R: AsRegisterModel> Model for R {
         }
     }
 
+    #[inline]
     fn describe(&self, operation: &Operation, has_returned: bool) -> String {
         operation.describe(has_returned, &self.register_model().values.texts)
     }
 
+    #[inline]
     fn describe_state(&self, state: &Option<i64>) -> String {
         self.register_model().values.texts.format_value(*state)
     }
 
+    #[inline]
     fn moment(&self, nanoseconds: u64) -> String {
         self.register_model().unit.format_time(nanoseconds)
     }
@@ -205,6 +223,7 @@ impl<R: AsRegisterModel> Model for R {
 impl Operation {
     /// Returns the value that the register must have contained for this answer. `None` if it was
     /// empty, or if any value would do.
+    #[inline]
     pub(crate) fn observed_value(self) -> Option<i64> {
         match self {
             Operation::Read(value) => value,
@@ -214,6 +233,7 @@ impl Operation {
     }
 
     /// Returns the values in the operation.
+    #[inline]
     pub(crate) fn values_mut(&mut self) -> impl Iterator<Item = &mut i64> {
         let (one, other) = match self {
             Operation::Read(value) => (value.as_mut(), None),
@@ -224,6 +244,7 @@ impl Operation {
     }
 
     /// Describes the operation and its answer for reports.
+    #[inline]
     pub(crate) fn describe(self, has_returned: bool, texts: &StringTable) -> String {
         let shown = |value: Option<i64>| texts.format_value(value);
         match self {

@@ -23,6 +23,7 @@ pub(super) const NIL: Value<'static> = Value::Atom("nil");
 
 impl<'a> Value<'a> {
     /// Returns the value of the key `:name` in a map, or of `"name"` in JSON.
+    #[inline]
     pub fn get(&self, name: &str) -> Option<&Value<'a>> {
         let Value::Map(items) = self else { return None };
         let is_name = |key: &Value<'_>| match key {
@@ -35,6 +36,7 @@ impl<'a> Value<'a> {
 }
 
 impl Display for Value<'_> {
+    #[inline]
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (open, items, close) = match self {
             Value::Atom(atom) => return formatter.write_str(atom),
@@ -48,6 +50,7 @@ impl Display for Value<'_> {
 }
 
 /// Escapes a string for use between quotes.
+#[inline]
 pub(super) fn escaped(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for character in text.chars() {
@@ -79,17 +82,20 @@ pub(super) struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     /// Creates a reader for EDN that begins in this line of its file.
+    #[inline]
     pub fn new(text: &'a str, line: u64) -> Reader<'a> {
         Reader { text, offset: 0, line: (line, 0), open_lists: 0, is_json: false }
     }
 
     /// Creates a reader for a file in JSON.
+    #[inline]
     pub fn for_json(text: &'a str) -> Reader<'a> {
         Reader { is_json: true, ..Reader::new(text, 1) }
     }
 
     /// Returns the next value and its line. If the top level contains a list, returns its items one
     /// by one.
+    #[inline]
     pub fn next_item(&mut self) -> Result<Option<(u64, Value<'a>)>, Malformed> {
         loop {
             self.skip_blanks();
@@ -118,6 +124,7 @@ impl<'a> Reader<'a> {
         }
     }
 
+    #[inline]
     pub fn read_value(&mut self, depth: usize) -> Result<Value<'a>, Malformed> {
         self.skip_blanks();
         let line = self.current_line();
@@ -149,11 +156,13 @@ impl<'a> Reader<'a> {
     }
 
     /// Returns the text that has not been read.
+    #[inline]
     pub fn rest(&self) -> &'a str {
         &self.text[self.offset..]
     }
 
     /// Reads the items up to the closing bracket.
+    #[inline]
     fn read_items(
         &mut self,
         close: char,
@@ -176,6 +185,7 @@ impl<'a> Reader<'a> {
         }
     }
 
+    #[inline]
     fn read_string(&mut self, line: u64) -> Result<Value<'a>, Malformed> {
         self.offset += 1;
         let rest = &self.text[self.offset..];
@@ -191,6 +201,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Skips a tag or a discarded value. Returns `false` if there is neither.
+    #[inline]
     fn skip_tag(&mut self, depth: usize) -> Result<bool, Malformed> {
         let rest = &self.text[self.offset + 1..];
         if rest.starts_with('_') {
@@ -205,6 +216,7 @@ impl<'a> Reader<'a> {
         Ok(is_tag)
     }
 
+    #[inline]
     fn read_word(&mut self) -> &'a str {
         let rest = &self.text[self.offset..];
         let ends = |next: char| self.is_blank(next) || "()[]{}\";".contains(next);
@@ -215,6 +227,7 @@ impl<'a> Reader<'a> {
         &rest[..end]
     }
 
+    #[inline]
     fn skip_blanks(&mut self) {
         loop {
             let rest = &self.text[self.offset..];
@@ -227,14 +240,17 @@ impl<'a> Reader<'a> {
         }
     }
 
+    #[inline]
     fn is_blank(&self, character: char) -> bool {
         character.is_whitespace() || character == ',' || character == ':' && self.is_json
     }
 
+    #[inline]
     fn peek(&self) -> Option<char> {
         self.text[self.offset..].chars().next()
     }
 
+    #[inline]
     fn current_line(&mut self) -> u64 {
         let (line, from) = self.line;
         let passed = self.text[from..self.offset].bytes().filter(|&byte| byte == b'\n').count();
@@ -243,10 +259,12 @@ impl<'a> Reader<'a> {
     }
 }
 
+#[inline]
 fn truncation_error(line: u64, problem: &str) -> Malformed {
     Malformed::at(line, format!("{problem}: is the file truncated?"))
 }
 
+#[inline]
 fn unescaped(text: &str) -> Cow<'_, str> {
     if !text.contains('\\') {
         return Cow::Borrowed(text);
@@ -273,6 +291,7 @@ fn unescaped(text: &str) -> Cow<'_, str> {
 
 /// Decodes the next four hexadecimal digits as a character. Beyond 16 bits, JSON writes a character
 /// as two such codes.
+#[inline]
 fn read_unicode_escape(characters: &mut Chars<'_>) -> Option<char> {
     let text = characters.as_str();
     let code = |from: usize| u16::from_str_radix(text.get(from..from + 4)?, 16).ok();

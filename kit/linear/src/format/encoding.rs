@@ -16,6 +16,7 @@ const COMPRESSORS: [(&[u8], &str); 5] = [
 
 /// Decodes UTF-8 or UTF-16, with or without a byte order mark. Bytes that are not UTF-8 become
 /// U+FFFD, and the second result then describes the first of them.
+#[inline]
 pub(super) fn decode(bytes: &[u8]) -> Result<(Cow<'_, str>, Option<Malformed>), Malformed> {
     if let Some((_, program)) = COMPRESSORS.iter().find(|(start, _)| bytes.starts_with(start)) {
         let problem = format!(
@@ -45,6 +46,7 @@ pub(super) fn decode(bytes: &[u8]) -> Result<(Cow<'_, str>, Option<Malformed>), 
 
 /// Refuses an operation in which [`decode`] has replaced bytes, because different values would then
 /// look equal. Replaced bytes do no harm in errors, in other messages or in a nemesis's events.
+#[inline]
 pub(super) fn reject_undecodable_operations(entries: &[LogEvent<'_>]) -> Result<(), Malformed> {
     let is_replaced = |entry: &&LogEvent<'_>| {
         let mut values = entry.key.iter().chain([&entry.value]);
@@ -57,6 +59,7 @@ pub(super) fn reject_undecodable_operations(entries: &[LogEvent<'_>]) -> Result<
     entries.iter().find(is_replaced).map_or(Ok(()), |entry| Err(Malformed::at(entry.line, problem)))
 }
 
+#[inline]
 fn decode_utf_8(bytes: &[u8]) -> Result<Cow<'_, str>, Malformed> {
     std::str::from_utf8(bytes).map(Cow::Borrowed).map_err(|error| {
         let before = &bytes[..error.valid_up_to()];
@@ -67,6 +70,7 @@ fn decode_utf_8(bytes: &[u8]) -> Result<Cow<'_, str>, Malformed> {
     })
 }
 
+#[inline]
 fn decode_utf_16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<Cow<'static, str>, Malformed> {
     let units = bytes.chunks_exact(2).map(|pair| unit([pair[0], pair[1]]));
     let mut text = String::with_capacity(bytes.len() / 2);

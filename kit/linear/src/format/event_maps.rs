@@ -14,21 +14,25 @@ use crate::kv::{Action, History};
 use std::borrow::Cow;
 use std::fmt::Write;
 
+#[inline]
 pub(super) fn read(text: &str) -> Result<Vec<LogEvent<'_>>, Malformed> {
     read_events(Reader::new(text, 1), "{:process 0, :type :invoke, :f :write, :value 1}")
 }
 
 /// Reads events in JSON, such as `{"process": 0, "type": "invoke", "f": "write", "value": 1}`.
+#[inline]
 pub(super) fn read_json(text: &str) -> Result<Vec<LogEvent<'_>>, Malformed> {
     read_events(Reader::for_json(text), r#"{"process":0,"type":"invoke","f":"write","value":1}"#)
 }
 
 /// Whether JSON text begins with an event and not with an operation.
+#[inline]
 pub(super) fn is_json_event(text: &str) -> bool {
     let first = Reader::for_json(text).next_item();
     matches!(first, Ok(Some((_, map))) if map.get("process").is_some())
 }
 
+#[inline]
 fn read_events<'a>(mut reader: Reader<'a>, form: &str) -> Result<Vec<LogEvent<'a>>, Malformed> {
     let mut entries = Vec::new();
     while let Some((line, map)) = reader.next_item()? {
@@ -56,6 +60,7 @@ fn read_events<'a>(mut reader: Reader<'a>, form: &str) -> Result<Vec<LogEvent<'a
 }
 
 /// Writes Porcupine's log of a key/value service, with one line per event.
+#[inline]
 pub(super) fn write(history: &History) -> String {
     let mut times = Vec::new();
     let mut lines = Vec::new();

@@ -15,6 +15,7 @@ pub(super) struct EventLine {
 /// Returns the events of operations in chronological order. Calls come before returns of the same
 /// moment, so that touching intervals stay concurrent. If a client has two open calls, one of them
 /// gets another process.
+#[inline]
 pub(super) fn chronological_events(times: &[(u64, Duration, Option<Duration>)]) -> Vec<EventLine> {
     let mut events: Vec<(Duration, bool, usize)> = Vec::new();
     for (operation, &(_, call, returned)) in times.iter().enumerate() {

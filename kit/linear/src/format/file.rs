@@ -13,16 +13,19 @@ pub struct File {
 
 impl File {
     /// Reads a file in any of the formats and encodings.
+    #[inline]
     pub fn read(bytes: &[u8], cas: FailedCas) -> Result<File, Malformed> {
         super::read_file(bytes, cas)
     }
 
     /// Returns the recording. In its operations, integers represent strings.
+    #[inline]
     pub fn recording(&self) -> &Recording {
         &self.recording
     }
 
     /// Checks whether the history is linearizable.
+    #[inline]
     pub fn check(&self, limits: &Limits<'_>) -> Checked {
         self.recording.history.check_with(&self.values, limits)
     }
@@ -31,6 +34,7 @@ impl File {
     ///
     /// # Errors
     /// If the format cannot represent the history. No format can represent an initial value.
+    #[inline]
     pub fn write(&self, format: Format) -> Result<String, NotRepresentable> {
         if let Some(initial) = self.initial() {
             return Err(NotRepresentable(format!(
@@ -43,22 +47,26 @@ impl File {
 
     /// Returns possible explanations of a violation other than a bug in the service, one sentence
     /// each. Either failed writes took effect after all, or the registers had an initial value.
+    #[inline]
     pub fn remarks(&self, violation: &Violation) -> Vec<String> {
         self.recording.remarks_with(&self.values, violation)
     }
 
     /// Returns the history and its verdict as JSON for the viewer.
+    #[inline]
     pub fn view(&self, checked: &Checked) -> String {
         crate::view::view_with(&self.recording, &self.values, checked)
     }
 
     /// Returns the number of reads that returned without reporting a value. These are not checked.
+    #[inline]
     pub fn silent_reads(&self) -> usize {
         let AnyHistory::Register(history) = &self.recording.history else { return 0 };
         history.operations.iter().filter(|timed| self.values.is_read_without_value(timed)).count()
     }
 
     /// Returns the number of operations that have not returned.
+    #[inline]
     pub fn pending(&self) -> usize {
         match &self.recording.history {
             AnyHistory::KeyValue(history) => {
@@ -73,6 +81,7 @@ impl File {
     }
 
     /// Whether any operation returned with a known result. Otherwise a check proves nothing.
+    #[inline]
     pub fn has_answers(&self) -> bool {
         match &self.recording.history {
             AnyHistory::KeyValue(history) => history.has_answers(),
@@ -85,6 +94,7 @@ impl File {
 
     /// Makes a read of `nil` mean that the register was empty, as in Porcupine. By default, such a
     /// read in a log of events did not report its value, as in Knossos.
+    #[inline]
     pub fn treat_nil_as_empty(&mut self) {
         self.values.none_is_unknown = false;
     }
@@ -94,6 +104,7 @@ impl File {
     ///
     /// # Errors
     /// If the history belongs to a key/value service, whose keys are empty at first.
+    #[inline]
     pub fn begin_with(&mut self, value: &str) -> Result<(), NotRepresentable> {
         let AnyHistory::Register(_) = self.recording.history else {
             let problem = "only registers can have an initial value; this is a key/value history, \
@@ -113,12 +124,14 @@ impl File {
 
     /// Returns the initial value of every register as reports show it, or `None` if registers begin
     /// empty.
+    #[inline]
     pub fn initial(&self) -> Option<String> {
         self.values.initial.map(|_| self.values.texts.format_value(self.values.initial))
     }
 
     /// Returns the recording. Fails if it contains strings, which a recording alone cannot
     /// represent.
+    #[inline]
     pub(super) fn into_recording(mut self) -> Result<Recording, Malformed> {
         if let Some(line) = self.values.texts.first_string_line {
             let problem = "this register holds a string: read the file with format::File::read";

@@ -24,6 +24,7 @@ const NIL_IS_EMPTY_MARKER: &str = "INFO  linear - a read of nil found the regist
 const CAS_COMPARED_MARKER: &str = "INFO  linear - a failed cas did not find the expected value";
 
 /// Builds the history of a log's events, with the meanings that the log states.
+#[inline]
 pub(super) fn build_history(
     text: &str,
     entries: &[LogEvent<'_>],
@@ -39,12 +40,14 @@ pub(super) fn build_history(
 }
 
 /// Whether a line belongs to a log, or contains an event.
+#[inline]
 pub(super) fn is_log_or_event_line(line: &str) -> bool {
     logged_message(line).is_some() || is_event(line)
 }
 
 /// Returns the message if the line comes from a logger of operations. After the logger's name comes
 /// a colon, a dash between blanks, or a single blank.
+#[inline]
 fn logged_message(line: &str) -> Option<&str> {
     // The first name counts, because an error in the message may mention the other logger.
     let names = LOGGERS.iter().filter_map(|logger| line.split_once(logger));
@@ -63,6 +66,7 @@ enum PreviousLine {
     Text,
 }
 
+#[inline]
 pub(super) fn read(text: &str) -> Result<Vec<LogEvent<'_>>, Malformed> {
     let first_logged = non_blank_lines(text).find(|(_, line)| logged_message(line).is_some());
     let is_log = first_logged.is_some() && !is_history_txt(text);
@@ -96,6 +100,7 @@ pub(super) fn read(text: &str) -> Result<Vec<LogEvent<'_>>, Malformed> {
 }
 
 /// Whether a file is a history.txt, although its values or errors may mention a logger.
+#[inline]
 fn is_history_txt(text: &str) -> bool {
     let is_logged =
         |line| !is_surely_event(line) && logged_message(line).is_some_and(is_surely_event);
@@ -105,6 +110,7 @@ fn is_history_txt(text: &str) -> bool {
 
 /// Whether a line is an event even in the middle of an error's text. A client's number and any
 /// keyword are enough, so that a damaged event is reported and not skipped.
+#[inline]
 fn is_surely_event(line: &str) -> bool {
     let mut words = line.split_whitespace();
     match (words.next(), words.next()) {
@@ -116,12 +122,14 @@ fn is_surely_event(line: &str) -> bool {
 
 /// Whether a line contains an operation in JSON or EDN. (A log contains results in EDN, too, but
 /// these are indented, or lack the process or the type.)
+#[inline]
 fn is_of_other_format(line: &str) -> bool {
     line.starts_with("{\"client\"")
         || (line.starts_with(['{', '#']) && line.contains(":process ") && line.contains(":type "))
 }
 
 /// Whether the text begins with a process, followed by a keyword or by nothing.
+#[inline]
 fn is_event(text: &str) -> bool {
     let mut words = text.split_whitespace();
     let is_process = |word: &str| word.parse::<u64>().is_ok() || word.starts_with(':');
@@ -129,6 +137,7 @@ fn is_event(text: &str) -> bool {
 }
 
 /// Parses an event. Also returns the rest of its line, after the value.
+#[inline]
 fn parse_event(event: &str, line: u64) -> Result<(LogEvent<'_>, &str), Malformed> {
     let parts = || {
         let event = Some(event).filter(|event| is_event(event))?;
@@ -151,6 +160,7 @@ fn parse_event(event: &str, line: u64) -> Result<(LogEvent<'_>, &str), Malformed
 }
 
 /// Writes a log with one line per event.
+#[inline]
 pub(super) fn write(history: &History, values: &ValueSemantics) -> String {
     // A read without a value is written as pending, because Porcupine takes nil for "empty".
     let returned =
@@ -177,6 +187,7 @@ pub(super) fn write(history: &History, values: &ValueSemantics) -> String {
 }
 
 /// Returns the line that a log needs if the answer of this operation is to be checked.
+#[inline]
 fn marker_needed_to_check(operation: Operation) -> Option<&'static str> {
     match operation {
         Operation::Read(None) => Some(NIL_IS_EMPTY_MARKER),
@@ -185,6 +196,7 @@ fn marker_needed_to_check(operation: Operation) -> Option<&'static str> {
     }
 }
 
+#[inline]
 fn format_event(key: &str, operation: Operation, returns: bool, texts: &StringTable) -> String {
     let held = |value: i64| match texts.text(value) {
         Some(text) => format!("\"{}\"", escaped(text)),
@@ -210,6 +222,7 @@ fn format_event(key: &str, operation: Operation, returns: bool, texts: &StringTa
 }
 
 /// Writes a key in EDN: without quotes if it is a single word.
+#[inline]
 fn format_key(key: &str) -> String {
     match Reader::new(key, 1).read_value(0) {
         Ok(Value::Atom(word)) if word == key => key.to_owned(),

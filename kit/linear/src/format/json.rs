@@ -88,6 +88,7 @@ enum RegisterValue<'a> {
     Text(Cow<'a, str>),
 }
 
+#[inline]
 pub(super) fn read(text: &str) -> Result<File, Malformed> {
     let (mut operations, mut values) = (MixedHistory::default(), ValueSemantics::default());
     refuse_other_version(text)?;
@@ -108,6 +109,7 @@ pub(super) fn read(text: &str) -> Result<File, Malformed> {
 
 /// Refuses a file whose first object names another version of the format, because everything else
 /// may differ.
+#[inline]
 fn refuse_other_version(text: &str) -> Result<(), Malformed> {
     #[derive(Deserialize)]
     struct VersionHeader {
@@ -128,6 +130,7 @@ fn refuse_other_version(text: &str) -> Result<(), Malformed> {
 
 /// Refuses a put of a versioned history that has lost its header. Without its status it would count
 /// as done, and the verdict could be wrong.
+#[inline]
 fn refuse_versioned_put(line: u64, version: Option<u64>, status: &Value) -> Result<(), Malformed> {
     let is_versioned = version.is_some() && STATUS_NAMES.iter().any(|(_, name)| status == name);
     // This format has the same version, and other programs may add such a field to it.
@@ -143,6 +146,7 @@ fn refuse_versioned_put(line: u64, version: Option<u64>, status: &Value) -> Resu
     Err(Malformed::at(line, problem))
 }
 
+#[inline]
 pub(super) fn other_version(line: u64, found: impl Display, known: u64) -> Malformed {
     let problem = format!(
         "the history has version {found}, but this program reads version {known}: use the program \
@@ -162,10 +166,12 @@ pub(super) struct ObjectReader<'a> {
 }
 
 impl<'a> ObjectReader<'a> {
+    #[inline]
     pub(super) fn new(text: &'a str) -> ObjectReader<'a> {
         ObjectReader { rest: text, line: 1, column: 0, is_array: false }
     }
 
+    #[inline]
     pub(super) fn next<T: Deserialize<'a>>(&mut self) -> Result<Option<(u64, T)>, Malformed> {
         loop {
             let blanks = self.rest.len() - self.rest.trim_start().len();
@@ -191,6 +197,7 @@ impl<'a> ObjectReader<'a> {
 
     /// Returns the next object and its length. If a line is incomplete, the error refers to that
     /// line and not to the next one.
+    #[inline]
     fn parse_object<T: Deserialize<'a>>(&self) -> serde_json::Result<(T, usize)> {
         parse_first_object(self.rest).map_err(|error| {
             // Only an error may look for the line's end, because a line may hold all objects.
@@ -202,6 +209,7 @@ impl<'a> ObjectReader<'a> {
         })
     }
 
+    #[inline]
     fn advance(&mut self, length: usize) {
         let (passed, rest) = self.rest.split_at(length);
         self.line += passed.bytes().filter(|&byte| byte == b'\n').count() as u64;
@@ -215,6 +223,7 @@ impl<'a> ObjectReader<'a> {
 
 /// Converts serde's error about JSON that begins in this line and column. serde counts lines from
 /// the start of the JSON.
+#[inline]
 fn convert_error(error: &serde_json::Error, line: u64, column: usize) -> Malformed {
     let said = error.to_string();
     let said = said.split(" at line ").next().unwrap_or(&said);
@@ -224,12 +233,14 @@ fn convert_error(error: &serde_json::Error, line: u64, column: usize) -> Malform
 }
 
 /// Refuses text that is not a JSON value. The text begins in this line.
+#[inline]
 pub(super) fn require_valid_json(text: &str, line: u64) -> Result<(), Malformed> {
     let value = serde_json::from_str::<IgnoredAny>(text);
     value.map(drop).map_err(|error| convert_error(&error, line, 0))
 }
 
 /// Reads the object at the start of the text, and returns its length.
+#[inline]
 fn parse_first_object<'a, T: Deserialize<'a>>(text: &'a str) -> serde_json::Result<(T, usize)> {
     let mut objects = serde_json::Deserializer::from_str(text).into_iter();
     let object = objects.next().expect("the text is not blank")?;
@@ -237,6 +248,7 @@ fn parse_first_object<'a, T: Deserialize<'a>>(text: &'a str) -> serde_json::Resu
 }
 
 impl Op<'_> {
+    #[inline]
     fn into_call(self, texts: &mut StringTable) -> KeyedOperation {
         let mut number = |held: RegisterValue<'_>| match held {
             RegisterValue::Number(number) => texts.encode_integer(number),
@@ -257,10 +269,12 @@ impl Op<'_> {
     }
 }
 
+#[inline]
 fn key_call(key: Cow<'_, str>, action: PlainAction) -> KeyedOperation {
     KeyedOperation::Key(PlainOperation { key: key.into(), action })
 }
 
+#[inline]
 pub(super) fn write(history: &register::History, values: &ValueSemantics) -> String {
     let mut text = String::new();
     for (number, timed) in history.operations.iter().enumerate() {

@@ -32,6 +32,7 @@ pub(super) struct LogEvent<'a> {
 }
 
 /// Builds the history of these events, which must be in chronological order.
+#[inline]
 pub(super) fn build_history(entries: &[LogEvent<'_>], cas: FailedCas) -> Result<File, Malformed> {
     // If several events share a line, line numbers cannot serve as times.
     let has_lines = entries.is_sorted_by(|one, next| one.line < next.line);
@@ -57,6 +58,7 @@ struct HistoryBuilder<'a> {
 }
 
 impl<'a> HistoryBuilder<'a> {
+    #[inline]
     fn add(&mut self, entry: &'a LogEvent<'a>, time: u64) -> Result<(), Malformed> {
         let Ok(process) = entry.process.parse::<u64>() else {
             let name = entry.process.trim_start_matches(':');
@@ -76,6 +78,7 @@ impl<'a> HistoryBuilder<'a> {
         }
     }
 
+    #[inline]
     fn add_call(
         &mut self,
         process: u64,
@@ -92,6 +95,7 @@ impl<'a> HistoryBuilder<'a> {
         Err(Malformed::at(entry.line, problem))
     }
 
+    #[inline]
     fn add_return(
         &mut self,
         process: u64,
@@ -121,6 +125,7 @@ impl<'a> HistoryBuilder<'a> {
         self.record(entry.line, process, done, (called, returned))
     }
 
+    #[inline]
     fn record(
         &mut self,
         line: u64,
@@ -133,6 +138,7 @@ impl<'a> HistoryBuilder<'a> {
     }
 
     /// Adds the calls that never returned as pending operations.
+    #[inline]
     fn finish(mut self) -> Result<File, Malformed> {
         for (process, (called, entry)) in std::mem::take(&mut self.open_calls) {
             let call = entry.parse_call(false, &mut self.values.texts)?;
@@ -147,6 +153,7 @@ impl<'a> HistoryBuilder<'a> {
 
 impl LogEvent<'_> {
     /// Parses the operation in this line.
+    #[inline]
     fn parse_call(
         &self,
         succeeded: bool,
@@ -180,6 +187,7 @@ impl LogEvent<'_> {
         })
     }
 
+    #[inline]
     fn parse_key_call(&self, action: fn(String) -> PlainAction) -> Option<KeyedOperation> {
         let (key, value) = match (&self.key, &self.value) {
             (Some(key), value) => (key, value),
@@ -196,6 +204,7 @@ impl LogEvent<'_> {
 
     /// Parses an operation on a register. Jepsen's independent keys are part of the value: `[key
     /// value]` or `[key [from to]]`. Some logs have `[key from to]`.
+    #[inline]
     fn parse_register_call(
         &self,
         succeeded: bool,
@@ -229,6 +238,7 @@ impl LogEvent<'_> {
     }
 }
 
+#[inline]
 fn key_name(key: &Value<'_>) -> String {
     match key {
         Value::Text(text) => text.to_string(),
@@ -238,6 +248,7 @@ fn key_name(key: &Value<'_>) -> String {
 
 /// Parses the value of a register: nothing for `nil`, an integer, or a string. Any other word
 /// counts as a string.
+#[inline]
 fn parse_register_value(value: &Value<'_>, texts: &mut StringTable) -> Option<Option<i64>> {
     match value {
         Value::Atom("nil") => Some(None),
@@ -253,6 +264,7 @@ fn parse_register_value(value: &Value<'_>, texts: &mut StringTable) -> Option<Op
 
 impl KeyedOperation {
     /// Returns this operation as a failed write, or `None` if it only reads.
+    #[inline]
     fn into_failed_write(self, call: Duration, texts: &StringTable) -> Option<FailedWrite> {
         let (key, says, written) = match self {
             KeyedOperation::Register(key, operation) => match operation {

@@ -73,6 +73,7 @@ pub(super) struct MixedHistory {
 
 impl MixedHistory {
     /// Records the operation that this line describes.
+    #[inline]
     pub fn record(&mut self, line: u64, timed: Timed<KeyedOperation>) -> Result<(), Malformed> {
         let Timed { client, call, returned, operation } = timed;
         match operation {
@@ -91,6 +92,7 @@ impl MixedHistory {
         Err(Malformed::at(line, problem))
     }
 
+    #[inline]
     pub fn into_history(mut self, unit: Unit) -> AnyHistory {
         (self.keys.unit, self.registers.unit) = (unit, unit);
         match self.registers.operations.is_empty() {
@@ -101,6 +103,7 @@ impl MixedHistory {
 }
 
 impl From<AnyHistory> for Recording {
+    #[inline]
     fn from(history: AnyHistory) -> Recording {
         Recording { history, failed: Vec::new(), events: Vec::new() }
     }
@@ -116,10 +119,12 @@ const INITIAL_VALUE_LIMITS: Limits<'static> =
 impl Recording {
     /// Returns possible explanations of a violation other than a bug in the service, one sentence
     /// each. Either failed writes took effect after all, or the registers had an initial value.
+    #[inline]
     pub fn remarks(&self, violation: &Violation) -> Vec<String> {
         self.remarks_with(&INTEGER_SEMANTICS, violation)
     }
 
+    #[inline]
     pub(crate) fn remarks_with(
         &self,
         values: &ValueSemantics,
@@ -144,15 +149,18 @@ impl Recording {
 
 impl AnyHistory {
     /// Reads a file in any of the formats.
+    #[inline]
     pub fn read(text: &str) -> Result<AnyHistory, Malformed> {
         read(text.as_bytes(), FailedCas::default()).map(|recording| recording.history)
     }
 
     /// Writes the history in the given format.
+    #[inline]
     pub fn write(&self, format: Format) -> Result<String, NotRepresentable> {
         self.write_with(&INTEGER_SEMANTICS, format)
     }
 
+    #[inline]
     pub(super) fn write_with(
         &self,
         values: &ValueSemantics,
@@ -175,6 +183,7 @@ impl AnyHistory {
     }
 
     /// Returns the number of operations.
+    #[inline]
     pub fn len(&self) -> usize {
         match self {
             AnyHistory::KeyValue(history) => history.len(),
@@ -183,15 +192,18 @@ impl AnyHistory {
     }
 
     /// Whether the history has no operations.
+    #[inline]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
     /// Checks whether the history is linearizable.
+    #[inline]
     pub fn check(&self, limits: &Limits<'_>) -> Checked {
         self.check_with(&INTEGER_SEMANTICS, limits)
     }
 
+    #[inline]
     pub(super) fn check_with(&self, values: &ValueSemantics, limits: &Limits<'_>) -> Checked {
         match self {
             AnyHistory::KeyValue(history) => history.check(limits),
@@ -201,6 +213,7 @@ impl AnyHistory {
 
     /// Returns a remark if another initial value would make the history linearizable: the value
     /// that the impossible operation found.
+    #[inline]
     fn suggest_initial_value(
         &self,
         values: &ValueSemantics,
@@ -220,6 +233,7 @@ impl AnyHistory {
     }
 
     /// Returns the unit of the operations' times.
+    #[inline]
     pub(crate) fn unit(&self) -> Unit {
         match self {
             AnyHistory::KeyValue(history) => history.unit,
@@ -229,6 +243,7 @@ impl AnyHistory {
 
     /// Whether an operation read the value of this failed write, and did not return before the
     /// write was called.
+    #[inline]
     fn observed_failed_write(&self, operation: usize, failed: &FailedWrite) -> bool {
         match (self, &failed.written) {
             (AnyHistory::Register(history), Written::Number(written)) => {

@@ -24,6 +24,7 @@ struct OperationLine {
 
 /// Reads a file that [`to_json`](crate::versioned::to_json) has written. Returns `None` if the file
 /// does not begin with the header of a versioned history.
+#[inline]
 pub fn read_versioned(bytes: &[u8]) -> Option<Result<Vec<Operation>, Malformed>> {
     let (text, damage) = encoding::decode(bytes).ok()?;
     let mut objects = ObjectReader::new(&text);
@@ -37,6 +38,7 @@ pub fn read_versioned(bytes: &[u8]) -> Option<Result<Vec<Operation>, Malformed>>
     Some(damage.map_or_else(|| read_operations(objects), Err))
 }
 
+#[inline]
 fn read_operations(mut objects: ObjectReader<'_>) -> Result<Vec<Operation>, Malformed> {
     let mut operations = Vec::new();
     while let Some((number, line)) = objects.next()? {
@@ -45,6 +47,7 @@ fn read_operations(mut objects: ObjectReader<'_>) -> Result<Vec<Operation>, Malf
     Ok(operations)
 }
 
+#[inline]
 fn operation(line: OperationLine) -> Result<Operation, String> {
     if line.returned.is_some_and(|returned| returned < line.call) {
         return Err("the operation returns before it is called".into());
@@ -72,6 +75,7 @@ fn operation(line: OperationLine) -> Result<Operation, String> {
     })
 }
 
+#[inline]
 fn status(name: Option<&str>, is_pending: bool) -> Result<Status, String> {
     const CHOICES: &str = "ok, no_key, version or maybe";
     match name {

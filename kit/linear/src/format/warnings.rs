@@ -6,6 +6,7 @@ use super::{Malformed, Syntax, encoding};
 
 /// Returns each probable mistake in a file, with the first line that has it. The file may still be
 /// readable, but its verdict may be wrong.
+#[inline]
 pub fn warnings(bytes: &[u8]) -> Vec<Malformed> {
     let Ok((text, _)) = encoding::decode(bytes) else { return Vec::new() };
     let mut reader = match Syntax::detect(&text) {
@@ -24,6 +25,7 @@ pub fn warnings(bytes: &[u8]) -> Vec<Malformed> {
     warnings
 }
 
+#[inline]
 fn misspelled_field(object: &Value<'_>) -> Option<String> {
     let Value::Map(items) = object else { return None };
     let optional: &[&str] = match object.get("op").and_then(word) {
@@ -41,6 +43,7 @@ fn misspelled_field(object: &Value<'_>) -> Option<String> {
 }
 
 /// Whether a name has one typing mistake, a longer ending or a shorter one.
+#[inline]
 fn resembles(written: &str, meant: &str) -> bool {
     let is_shortened = written.len() >= 3 && meant.starts_with(written);
     let has_similar_length = written.len().abs_diff(meant.len()) <= 1;
@@ -48,6 +51,7 @@ fn resembles(written: &str, meant: &str) -> bool {
     is_shortened || has_typo || written.starts_with(meant)
 }
 
+#[inline]
 fn unchecked_result(object: &Value<'_>) -> Option<String> {
     let op = object.get("op").and_then(word)?;
     let is_pending = object.get("return").is_none();
@@ -60,6 +64,7 @@ fn unchecked_result(object: &Value<'_>) -> Option<String> {
         .then(|| format!("this {op} has a value but no \"return\", so it is not checked"))
 }
 
+#[inline]
 fn word<'v>(value: &'v Value<'_>) -> Option<&'v str> {
     match value {
         Value::Atom(atom) => Some(atom.trim_start_matches(':')),

@@ -11,10 +11,12 @@ use crate::verdict::Checked;
 use std::time::Duration;
 
 /// Returns a checked history from a file in the format of the viewer.
+#[inline]
 pub fn view(recording: &Recording, checked: &Checked) -> String {
     view_with(recording, &INTEGER_SEMANTICS, checked)
 }
 
+#[inline]
 pub(crate) fn view_with(
     recording: &Recording,
     values: &ValueSemantics,
@@ -35,6 +37,7 @@ pub(crate) fn view_with(
     render_view(operations, events, &remarks.unwrap_or_default(), unit, checked)
 }
 
+#[inline]
 fn register_operations(
     history: &register::History,
     values: &ValueSemantics,
