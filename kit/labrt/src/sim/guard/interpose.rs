@@ -6,6 +6,11 @@
 //! unwind, so a misuse is reported at the next scheduling point. A thread that waits forever never
 //! reaches one, so it ends the process.
 
+// Rust plans to compare such functions with std's declarations (rust-lang/rust#158522). `syscall`
+// differs, because Rust 1.88 cannot define a variadic function. Older compilers lack the lints.
+#![allow(unknown_lints)]
+#![allow(invalid_runtime_symbol_definitions, suspicious_runtime_symbol_definitions)]
+
 use std::backtrace::Backtrace;
 use std::ffi::{CStr, c_int, c_long, c_uint, c_void};
 use std::mem::{MaybeUninit, transmute};
