@@ -3,15 +3,14 @@
 
 CARGO ?= cargo
 
-# Starts a program of this tree. Until the program is built, a script checks what the machine lacks,
-# and cargo shows its progress.
+# Builds and starts a program of this tree. Before its first build, a script checks what the machine
+# lacks, and the user gets a page to read.
 PROGRAM = $(or $(CARGO_TARGET_DIR),$(CARGO_BUILD_TARGET_DIR),target)/debug/$1
 IS_BUILT = $(and $(wildcard $(PROGRAM)),$(shell $(CARGO) --version 2>/dev/null))
-START = exec env $(CARGO) run --package $1
-FIRST_START = CARGO='$(CARGO)' sh kit/lab/needs.sh && $(START)
-# A quiet cargo would not say that it compiles, or that it waits for another cargo.
-SHOW_WAIT = $(CARGO) build --package $1 2>&1 | grep --line-buffered -E 'Compiling|lock on .*dir' >&2
-LAUNCH = $(if $(IS_BUILT),$(SHOW_WAIT); $(START) --quiet,$(FIRST_START)) --
+BUILD = CARGO='$(CARGO)' sh kit/lab/build.sh $1
+FIRST_BUILD = CARGO='$(CARGO)' sh kit/lab/needs.sh && $(BUILD) $(FIRST_PAGE)
+FIRST_PAGE = docs/start-here.md
+LAUNCH = $(if $(IS_BUILT),$(BUILD),$(FIRST_BUILD)) && exec env $(CARGO) run --package $1 --quiet --
 
 # Passes on the target, and the names of the settings on make's command line.
 GIVEN = $(foreach name,$(.VARIABLES),$(if $(findstring command,$(origin $(name))),'$(name)'))

@@ -13,6 +13,9 @@ $(STAFF):
 $(CHECKS):
 	@$(call FORWARD,checks)
 
+$(STAFF) handout: FIRST_PAGE = docs/for-staff.md
+$(CHECKS): FIRST_PAGE = CONTRIBUTING.md
+
 # This covers the build of the grader itself.
 appeal grade: export RUSTUP_AUTO_INSTALL = 0
 

@@ -42,7 +42,7 @@ fn a_clone_with_autocrlf_has_lf_in_makefiles_scripts_and_patches() {
     let settings = "-c user.name=a -c user.email=a@b -c commit.gpgsign=false";
     git(&tree, &settings.split(' ').chain(["commit", "--no-verify", "-ma"]).collect::<Vec<_>>());
 
-    let of_both = ["Makefile", "kit/lab/needs.sh"];
+    let of_both = ["Makefile", "kit/lab/build.sh", "kit/lab/needs.sh"];
     let of_tree = ["staff/staff.mk", ".ci/run", "staff/zoo/bugs/votes-twice.patch"];
     for (name, needed) in [("handout", &of_both[..]), ("tree", &[&of_both[..], &of_tree].concat())]
     {

@@ -6,7 +6,6 @@
 
 mod answers;
 pub mod appeal;
-mod build_progress;
 mod class;
 mod class_export;
 mod class_table;

@@ -32,6 +32,9 @@ pub struct WorkTree {
     pub build: PathBuf,
     /// The build from which [`reset_build`](WorkTree::reset_build) starts, if that folder exists.
     kept_build: PathBuf,
+    /// While this file exists, the build contains only the kit. Programs in the sandbox cannot
+    /// create it.
+    unfinished_mark: PathBuf,
     /// The sandbox for programs that run in the tree, if there is one.
     isolation: Option<Isolation>,
     _lock: FolderLock,
@@ -54,7 +57,8 @@ impl WorkTree {
             fs::create_dir_all(path).map_err(about(path))?;
         }
         let kept_build = folder.join("kept-build");
-        Ok(WorkTree { tree, build, kept_build, isolation: None, _lock: lock })
+        let unfinished_mark = folder.join("kit-is-unfinished");
+        Ok(WorkTree { tree, build, kept_build, unfinished_mark, isolation: None, _lock: lock })
     }
 
     /// From now on, isolates programs in the tree from the machine, as far as possible. Fetches the
@@ -68,6 +72,20 @@ impl WorkTree {
         let (isolation, why) = Isolation::new(vec![self.tree.clone(), self.build.clone()]);
         self.isolation = Some(isolation);
         Ok(why)
+    }
+
+    /// Prepares a build without any submission, in which only the kit may be compiled until
+    /// [`end_kit`](WorkTree::end_kit). It continues such a build if that was interrupted.
+    pub fn begin_kit(&self) -> Result<(), String> {
+        if self.unfinished_mark.exists() {
+            return Ok(());
+        }
+        self.reset_build()?;
+        fs::write(&self.unfinished_mark, "").map_err(about(&self.unfinished_mark))
+    }
+
+    pub fn end_kit(&self) -> Result<(), String> {
+        fs::remove_file(&self.unfinished_mark).map_err(about(&self.unfinished_mark))
     }
 
     /// Keeps the current build, without these packages, for [`reset_build`](WorkTree::reset_build).

@@ -19,7 +19,7 @@ const COMMON_DEPENDENCIES: [&str; 10] = [
 
 /// Solutions for earlier handouts use this crate. The manifests contain it, but messages do not
 /// list it among the allowed crates.
-const LEGACY_DEPENDENCY: &str = "labrt";
+pub const LEGACY_DEPENDENCY: &str = "labrt";
 
 /// Crates that the kit replaces with its own crates of the same name, each with the reason why the
 /// real crate does not work in simulation.

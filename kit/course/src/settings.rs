@@ -46,7 +46,7 @@ table! { OF_TESTS:
         row("JSON", "json=", "tests mit replays stress hunt merge checks").inherited();
     RECORD: PathBuf = path, row("RECORD CHOICES", "record= choices=", "replays").inherited();
     OPTIMIZED: bool = switch,
-        row("OPTIMIZED", "optimized=", "tests mit replays stress hunt finish").inherited();
+        row("OPTIMIZED", "optimized=", "tests mit replays stress hunt finish watch").inherited();
     KEEP: bool = switch, row("KEEP", "keep", "tests mit replays checks").inherited();
     REPORTS: bool = switch, row("REPORTS", "reports=", "tests mit").inherited();
     FIRST: bool = switch, row("FIRST", "first", "tests mit stress").inherited();
@@ -94,6 +94,7 @@ table! { OF_OTHER_COMMANDS:
     NAME: String = text, row("NAME", "", "keep");
     SHOWN_TEST: Vec<OsString> = words, row("TEST", "", "log picture").for_words();
     SHOWN_SEED: u64 = seed, row("SEED", "seed=", "log picture");
+    SHOWN_OPTIMIZED: bool = switch, row("OPTIMIZED", "optimized=", "log picture");
     FILE: Vec<OsString> = paths,
         row("FILE", "", "log picture events linear").for_words().inherited();
     FILES: Vec<OsString> = paths, row("FILES", "", "merge").for_words().inherited();

@@ -111,6 +111,14 @@ pub struct ShownRun {
     pub seed: Option<u64>,
     /// The user's settings, if the run must be simulated or replayed first.
     pub request: TestRequest,
+    pub optimized: Option<bool>,
+}
+
+/// The settings that the watch passes on to the commands that it starts.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct WatchSettings {
+    pub jobs: Option<NonZeroU32>,
+    pub optimized: Option<bool>,
 }
 
 /// The log to print, and the part of it to show.

@@ -59,7 +59,7 @@ fn tree_with_guide() -> Result<PathBuf, CommandError> {
     let tree = edition().results_in("target".as_ref()).join("course/guide");
     let _ = fs::remove_dir_all(root().join(&tree));
     let mut cargo = course::cargo();
-    cargo.args(["run", "--quiet", "--package=staff", "handout"]).arg(&tree).current_dir(root());
+    cargo.args(["run", "--package=staff", "handout"]).arg(&tree).current_dir(root());
     if !cargo.status().map_err(|error| cannot_start(&cargo, &error))?.success() {
         return Err(CommandError::kit_fault(String::from("cannot make the pages: see above")));
     }
@@ -74,6 +74,7 @@ fn mdbook() -> Result<PathBuf, CommandError> {
     if let Some(found) = [PathBuf::from("mdbook"), own.clone()].into_iter().find(runs) {
         return Ok(found);
     }
+    eprintln!("mdbook is not installed, so Cargo compiles it. This happens only once.");
     let mut cargo = course::cargo();
     cargo.args([
         "install",

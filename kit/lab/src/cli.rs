@@ -13,13 +13,13 @@ pub use help::{overview, page};
 
 use crate::arguments::{
     ExplainArguments, JobArguments, LogArguments, Place, ShownRun, StressArguments, TestArguments,
+    WatchSettings,
 };
 use crate::run::artifacts::through_latest;
 use crate::scenario_files::InvalidFile;
 use course::settings::{self, ExportFormat};
 use course::{Call, Course, Environment, MAKE, edition};
 use std::ffi::OsString;
-use std::num::NonZeroU32;
 use std::path::PathBuf;
 
 #[derive(Debug, PartialEq)]
@@ -38,8 +38,8 @@ pub enum Command {
     List,
     Tasks(Vec<String>),
     /// Follows the learner, or simulates the named tests, whenever a source file is saved. If a
-    /// part is given, the tests must belong to it. The number is that of `JOBS`.
-    Watch(Vec<String>, Option<String>, Option<NonZeroU32>),
+    /// part is given, the tests must belong to it.
+    Watch(Vec<String>, Option<String>, WatchSettings),
     /// Does once what the watch does after a save, in the given part or the current one.
     WatchOnce(TestArguments),
     Next,
@@ -155,8 +155,7 @@ fn command(call: &Call) -> Result<Command, String> {
         "watch" if call.is_on(settings::ONCE) => {
             without_words(Command::WatchOnce(arguments::common(call)?))
         }
-        "watch" => selection(call)
-            .map(|(words, part)| Command::Watch(words, part, call.get(settings::JOBS))),
+        "watch" => watch(call),
         "hint" => place::hint(call),
         "solution" => place::solution(call).map(Command::Solution),
         "tasks" => selection(call).map(|(words, _)| Command::Tasks(words)),
@@ -177,6 +176,13 @@ fn command(call: &Call) -> Result<Command, String> {
         "help" | "help-all" => Ok(Command::Help),
         _ => Err(call.unknown()),
     }
+}
+
+fn watch(call: &Call) -> Result<Command, String> {
+    let (words, part) = selection(call)?;
+    let jobs = call.get(settings::JOBS);
+    let optimized = call.get(settings::OPTIMIZED);
+    Ok(Command::Watch(words, part, WatchSettings { jobs, optimized }))
 }
 
 /// Returns the words that select tests, and the part to which these must belong. Without such

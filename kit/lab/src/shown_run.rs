@@ -52,7 +52,7 @@ fn replay(course: &Course, shown: &ShownRun, record: &Path) -> Result<PathBuf, C
 fn arguments_of_replay(shown: &ShownRun, seed: Option<u64>) -> TestArguments {
     let seeds = seed.map(Seeds::one);
     let request = TestRequest { mode: Mode::Sim, seeds, ..shown.request.clone() };
-    TestArguments { request, seed, ..TestArguments::default() }
+    TestArguments { request, seed, optimized: shown.optimized, ..TestArguments::default() }
 }
 
 fn find_kept(course: &Course, shown: &ShownRun) -> Result<PathBuf, CommandError> {

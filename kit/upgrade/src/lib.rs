@@ -32,6 +32,7 @@ mod vendor;
 
 pub use handout::Handout;
 pub use old_tree::OldTree;
+pub use own_packages::inherited_dependencies;
 pub use record::{Record, Style};
 pub use vendor::Vendor;
 
@@ -88,6 +89,7 @@ fn plan_upgrade<'t>(
     let mut plan = Plan::new(old, new);
     kit_files::plan(&mut plan)?;
     own_packages::remove_former_members(&mut plan);
+    own_packages::keep_inherited_dependencies(&mut plan);
     fit::check_age(&mut plan, is_forced)?;
     fit::check_origin(&mut plan, is_forced)?;
     plan.refuse_links()?;

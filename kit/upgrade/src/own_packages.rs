@@ -12,7 +12,8 @@ use crate::plan::{Change, Changes, Outcome, Plan};
 use crate::trial::Trial;
 use crate::{Error, OldTree};
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
+use std::slice::from_ref;
 
 const LAST_RELEASE_TO_MEND: [u32; 2] = [2026, 7];
 
@@ -53,6 +54,24 @@ pub fn remove_former_members(plan: &mut Plan) {
     });
     if manifest.to_string() != before {
         plan.set(Path::new(MANIFEST), change_to(&manifest));
+    }
+}
+
+/// Keeps each dependency of the workspace that the kit has dropped, if a manifest of the owner
+/// inherits it.
+pub fn keep_inherited_dependencies(plan: &mut Plan) {
+    let old = plan.old;
+    let Some(earlier) = Manifest::parse(old.text(MANIFEST).as_bytes()) else { return };
+    let is_owners =
+        |path: &&PathBuf| path.ends_with(MANIFEST) && old.is_untouched(path) != Some(true);
+    for path in old.files.keys().filter(is_owners) {
+        let Some(mut manifest) = planned_manifest(plan) else { return };
+        let before = manifest.to_string();
+        let package = String::from_utf8_lossy(plan.file(path).unwrap_or_default());
+        add_inherited(&mut manifest, &package, from_ref(&earlier));
+        if manifest.to_string() != before {
+            plan.set(Path::new(MANIFEST), change_to(&manifest));
+        }
     }
 }
 
@@ -136,19 +155,26 @@ fn with_package(
             manifest.edit_list(key, |all| all.push(folder.to_owned()));
         }
     }
-    let package = old.text(Path::new(folder).join(MANIFEST));
-    for name in inherited_dependencies(&package) {
+    add_inherited(&mut manifest, &old.text(Path::new(folder).join(MANIFEST)), earlier);
+    manifest
+}
+
+/// Adds the dependencies that a package inherits, if only an earlier manifest has them.
+fn add_inherited(manifest: &mut Manifest, package: &str, earlier: &[Manifest]) {
+    for name in inherited_dependencies(package) {
         let entry = earlier.iter().find_map(|it| it.entry(DEPENDENCIES, &name));
         if let Some(entry) = entry.filter(|_| manifest.entry(DEPENDENCIES, &name).is_none()) {
             manifest.set(DEPENDENCIES, entry.clone());
         }
     }
-    manifest
 }
 
-fn inherited_dependencies(package: &str) -> Vec<String> {
+/// Returns the names of the dependencies that a package's manifest takes from the workspace.
+pub fn inherited_dependencies(package: &str) -> Vec<String> {
     let package = parse(package.as_bytes()).unwrap_or_default();
     let tables = ["dependencies", "dev-dependencies", "build-dependencies"];
-    let all = tables.iter().filter_map(|table| package[table].as_object()).flatten();
+    let platforms = package["target"].as_object().into_iter().flat_map(|all| all.values());
+    let tables = platforms.chain([&package]).flat_map(|it| tables.map(|table| &it[table]));
+    let all = tables.filter_map(|table| table.as_object()).flatten();
     all.filter(|(_, it)| it["workspace"] == true).map(|(name, _)| name.clone()).collect()
 }

@@ -3,13 +3,17 @@
 use crate::files::{LOCK_FILE, Scratch, about, remove_file, write_file};
 use crate::plan::{Changes, Plan};
 use crate::{Error, OldTree, Tree, Vendor};
-use course::{cargo, cargo_messages};
+use course::{CrateCount, cargo, cargo_messages, report_during};
 use labos::files::{canonical, with_slashes};
 use serde_json::Value;
 use std::collections::BTreeSet;
+use std::fmt;
+use std::fs::{self, File};
 use std::path::PathBuf;
-use std::process::Output;
-use std::{fmt, fs};
+use std::process::{Command, Output};
+
+/// The file in the copy that gets Cargo's messages.
+const MESSAGES_FILE: &str = ".cargo-messages.jsonl";
 
 pub struct Trial {
     scratch: Scratch,
@@ -50,7 +54,7 @@ impl Trial {
     /// Refuses a plan after which Cargo cannot load the tree. Returns the lock file for that tree.
     pub fn load(&mut self, plan: &Plan, further: &Changes) -> Result<Vec<u8>, Error> {
         self.write(plan, further)?;
-        let output = self.run(&["update", "--workspace", "--quiet"])?;
+        let output = run(&mut self.command(&["update", "--workspace", "--quiet"]))?;
         if output.status.success() {
             let lock = self.scratch.path().join(LOCK_FILE);
             return Ok(fs::read(&lock).map_err(about(&lock))?);
@@ -106,7 +110,7 @@ impl Trial {
         }
         let target = format!("--target-dir={}", self.target.display());
         let options = ["check", "--lib", "--message-format=json", "--package", name];
-        let output = self.run(&[&options[..], &[profile, &target]].concat())?;
+        let output = self.compile(&[&options[..], &[profile, &target]].concat(), name)?;
         if output.status.success() {
             return Ok(None);
         }
@@ -120,11 +124,22 @@ impl Trial {
         Err(Error::Failed(format!("Cargo has failed, but not because of your code:\n{said}")))
     }
 
-    fn run(&self, arguments: &[&str]) -> Result<Output, String> {
+    /// Runs Cargo on a package, and shows how far it is.
+    fn compile(&self, arguments: &[&str], package: &str) -> Result<Output, String> {
+        let messages = self.scratch.path().join(MESSAGES_FILE);
+        let mut cargo = self.command(arguments);
+        cargo.stdout(File::create(&messages).map_err(about(&messages))?);
+        let mut crates = CrateCount::new(self.command(&[]), package, 0);
+        let report = |elapsed| eprintln!("{}", crates.describe(&messages, elapsed));
+        let output = report_during(|| run(&mut cargo), report)?;
+        Ok(Output { stdout: fs::read(&messages).map_err(about(&messages))?, ..output })
+    }
+
+    fn command(&self, arguments: &[&str]) -> Command {
         let mut cargo = cargo();
         cargo.args(self.vendor.cargo_options());
-        cargo.args(arguments).arg("--color=never").current_dir(self.scratch.path());
-        cargo.output().map_err(|error| format!("Cargo cannot be started: {error}"))
+        cargo.arg("--color=never").args(arguments).current_dir(self.scratch.path());
+        cargo
     }
 
     /// Writes only what differs, so that Cargo compiles nothing else again.
@@ -148,6 +163,10 @@ impl Trial {
         }
         Ok(())
     }
+}
+
+fn run(cargo: &mut Command) -> Result<Output, String> {
+    cargo.output().map_err(|error| format!("Cargo cannot be started: {error}"))
 }
 
 fn errors_in(output: &Output) -> Option<Errors> {

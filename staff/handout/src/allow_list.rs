@@ -25,7 +25,8 @@ const TOP_LEVEL_NAMES: [&str; 15] = [
 ];
 
 /// The files at the top of a package.
-const PACKAGE_FILES: [&str; 5] = ["Cargo.toml", "README.md", "build.rs", "clean.sh", "needs.sh"];
+const PACKAGE_FILES: [&str; 6] =
+    ["Cargo.toml", "README.md", "build.rs", "build.sh", "clean.sh", "needs.sh"];
 
 /// The extensions of the kit's sources, and of the files that they include.
 const SOURCE_EXTENSIONS: [&str; 7] = ["css", "html", "js", "jsonl", "md", "rs", "txt"];

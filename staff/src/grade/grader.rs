@@ -140,8 +140,8 @@ impl<'g> Grader<'g> {
     fn tester_of<'w>(&'w self, worker: &'w mut Worker<'g>) -> Result<&'w Tester<'g>, String> {
         let first = self.first_tester.get_or_init(|| {
             eprintln!(
-                "Compiling the kit. This may take a few minutes. After that, each submission gets \
-                 one line."
+                "Compiling the kit. This takes a few minutes, but only the first time. After that, \
+                 each submission gets one line."
             );
             Tester::new(self.setup, &folder_of_worker(0), None)
         });

@@ -3,7 +3,6 @@
 
 mod replay;
 
-use crate::grade::build_progress::announced;
 use crate::grade::compile_errors::{self, Blame, SUBMISSION_COMPILE_LIMITS, explain_compile_error};
 use crate::grade::compiler_output;
 use crate::grade::forbidden_code::find_forbidden_code;
@@ -92,7 +91,17 @@ impl<'s> Tester<'s> {
 
     /// Compiles what all submissions share, so that each of them starts from the same build.
     fn compile_kit(&mut self) -> Result<(), String> {
-        self.work_tree.reset_build()?;
+        self.work_tree.begin_kit()?;
+        let compiled = self.compile_packages();
+        // After a failure, the next command starts afresh, in case the build is damaged.
+        self.work_tree.end_kit()?;
+        compiled?;
+        let packages = self.parts_by_package();
+        let of_tests = packages.iter().map(|parts| parts[0].package.as_str());
+        self.work_tree.keep_build(student_crates().iter().copied().chain(of_tests))
+    }
+
+    fn compile_packages(&mut self) -> Result<(), String> {
         self.work_tree.make(self.setup.handout)?;
         self.isolate()?;
         let packages = self.parts_by_package();
@@ -102,13 +111,16 @@ impl<'s> Tester<'s> {
             self.setup.profile
         };
         for parts in &packages {
+            eprintln!("  compiling {}", parts[0].package);
             let build = || self.work_tree.compile_tests(parts, of_stubs, &KIT_COMPILE_LIMITS);
-            let built = announced(&parts[0].package, build)?;
+            let built = self.work_tree.with_progress(&parts[0].package, parts.len(), build)?;
             built.map_err(|failure| compile_errors::describe(&failure))?;
         }
-        announced("the runner", || self.work_tree.build_runner())?;
-        let of_tests = packages.iter().map(|parts| parts[0].package.as_str());
-        self.work_tree.keep_build(student_crates().iter().copied().chain(of_tests))
+        eprintln!("  compiling the runner");
+        let build = || self.work_tree.compile_runner(&KIT_COMPILE_LIMITS);
+        let built = self.work_tree.with_progress("lab", 0, build)?;
+        built.map_err(|failure| compile_errors::describe(&failure))?;
+        self.work_tree.build_runner()
     }
 
     /// Returns the graded parts in course order, grouped by the package of their tests.

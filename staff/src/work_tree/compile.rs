@@ -2,8 +2,8 @@
 
 use super::{NEVER_STOPPED, WorkTree, cargo};
 use course::{
-    CargoArtifact, OPTIMIZED_BUILD, Part, Supervisor, cargo_messages, limit_resources,
-    student_crates,
+    CargoArtifact, CrateCount, OPTIMIZED_BUILD, Part, Supervisor, cargo_messages, limit_resources,
+    report_during, student_crates,
 };
 use handout::files::about;
 use serde_json::Value;
@@ -74,17 +74,50 @@ impl WorkTree {
         profile: Profile,
         limits: &CompileLimits,
     ) -> Result<Result<(), BuildFailure>, String> {
+        let mut arguments = Vec::from(["test", "--no-run"].map(String::from));
+        arguments.extend(profile.cargo_options());
+        arguments.extend([String::from("--package"), parts[0].package.clone()]);
+        for part in parts {
+            arguments.push(String::from("--test"));
+            arguments.push(course::edition().binary_in_handout(part));
+        }
+        self.compile(&arguments, limits)
+    }
+
+    /// Compiles the runner. Unlike make, this leaves Cargo's messages for
+    /// [`with_progress`](WorkTree::with_progress).
+    pub fn compile_runner(
+        &self,
+        limits: &CompileLimits,
+    ) -> Result<Result<(), BuildFailure>, String> {
+        self.compile(&["build", "--package", "lab"].map(String::from), limits)
+    }
+
+    /// Runs `compile`, and shows how far it is. It compiles this package, and some test programs.
+    /// The compiler's own output stays in the sandbox.
+    pub fn with_progress<T>(
+        &self,
+        package: &str,
+        programs: usize,
+        compile: impl FnOnce() -> T,
+    ) -> T {
+        let messages = self.build.join(MESSAGES_FILE);
+        let mut crates = CrateCount::new(self.command(cargo()), package, programs);
+        report_during(compile, |elapsed| eprintln!("{}", crates.describe(&messages, elapsed)))
+    }
+
+    fn compile(
+        &self,
+        arguments: &[String],
+        limits: &CompileLimits,
+    ) -> Result<Result<(), BuildFailure>, String> {
         let CompileLimits { time, cpu_time, memory_mib } = *limits;
         let messages = self.build.join(MESSAGES_FILE);
         // The errors of an earlier build must not count.
         let _ = fs::remove_file(&messages);
         let mut command = self.command("sh");
         command.args(["-c", SCRIPT, "sh", &cpu_time.as_secs().to_string()]).arg(&messages);
-        command.arg(cargo()).args(["test", "--quiet", "--no-run", "--message-format=json"]);
-        command.args(profile.cargo_options()).args(["--package", &parts[0].package]);
-        for part in parts {
-            command.arg("--test").arg(course::edition().binary_in_handout(part));
-        }
+        command.arg(cargo()).args(arguments).args(["--quiet", "--message-format=json"]);
         limit_resources(
             &mut command,
             cpu_time + HARD_LIMIT_MARGIN,

@@ -117,6 +117,30 @@ fn a_second_command_waits_for_the_first() {
 }
 
 #[test]
+fn an_interrupted_build_of_the_kit_is_continued_but_that_of_a_submission_is_not() {
+    let office = Office::with(&[("ann", "WAITS"), ("ben", "")]);
+    let made = Command::new("mkfifo").arg(office.at("gate")).status();
+    assert!(made.expect("mkfifo runs").success());
+    let interrupt = || {
+        let mut staff = office.command("--part=2A ann --out=out").spawn().expect("staff runs");
+        // This returns when the command is compiling.
+        let _gate = File::options().write(true).open(office.at("gate")).expect("writable");
+        staff.kill().and_then(|()| staff.wait()).expect("staff ends");
+    };
+    let is_kept = |name| office.at("target/course/grade-0/kept-build").join(name).exists();
+    office.write("kit-waits", "");
+    interrupt();
+    std::fs::remove_file(office.at("kit-waits")).expect("writable");
+    office.grade("--part=2A ben", 0);
+    assert!(is_kept("half of the kit"));
+
+    interrupt();
+    office.write("target/course/grade-0/build/of ann", "");
+    office.grade("--part=3A ben", 0);
+    assert!(is_kept("half of the kit") && !is_kept("of ann"));
+}
+
+#[test]
 fn rustup_may_install_nothing_and_all_builds_have_one_toolchain() {
     let office = Office::with(&[("ann", ""), ("ben", "")]);
     let mut staff = office.command("--part=2A ann ben --out=out");

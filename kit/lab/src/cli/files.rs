@@ -11,6 +11,7 @@ pub fn shown_run(call: &Call) -> Result<ShownRun, String> {
         name: file(call)?,
         seed: call.get(settings::SHOWN_SEED),
         request: request(call)?,
+        optimized: call.get(settings::SHOWN_OPTIMIZED),
     })
 }
 

@@ -1,14 +1,10 @@
-//! Says why a build takes long.
+//! Says why a build takes long, and how far it is.
 
-use crate::run::marks::is_built_in_background;
+use crate::run::marks::{is_built_in_background, messages_of_background_build};
 use crate::run::profile::Profile;
+use course::{CrateCount, report_during};
 use std::mem;
 use std::path::PathBuf;
-use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
-use std::thread;
-use std::time::Duration;
-
-const LONG_WAIT: Duration = Duration::from_secs(3);
 
 pub struct Build {
     /// The file that gets Cargo's messages. As soon as Cargo has its lock, it reports each crate
@@ -16,37 +12,59 @@ pub struct Build {
     pub messages: PathBuf,
     pub target: PathBuf,
     pub profile: Profile,
-    /// Otherwise, Cargo itself says what it does, except for whom it waits.
+    /// Otherwise, Cargo itself says when it downloads, or waits for a lock.
     pub is_quiet: bool,
+    pub crates: CrateCount,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Wait {
+    Compiler,
+    /// The watch has the lock, and compiles the same crates.
+    Watch,
+    Unknown,
 }
 
 impl Build {
-    /// Prints the reason for a long wait whenever it changes, until the result is dropped.
-    pub fn explain_wait(self) -> Sender<()> {
-        let (sender, receiver) = channel();
-        // Without the thread, the wait is only silent.
-        let _ = thread::Builder::new().spawn(move || {
-            let mut said = None;
-            while receiver.recv_timeout(LONG_WAIT) == Err(RecvTimeoutError::Timeout) {
-                let reason = self.reason();
-                if mem::replace(&mut said, reason) != reason {
-                    reason.inspect(|reason| eprintln!("{reason}"));
-                }
+    /// Runs Cargo, and prints its progress. Prints the reason for a long wait whenever it changes.
+    pub fn explain_wait<T>(mut self, cargo: impl FnOnce() -> T) -> T {
+        let mut last = None;
+        report_during(cargo, |elapsed| {
+            let wait = self.wait();
+            if mem::replace(&mut last, Some(wait)) != Some(wait) {
+                self.reason(wait).inspect(|reason| eprintln!("{reason}"));
             }
-        });
-        sender
+            let messages = match wait {
+                Wait::Watch => messages_of_background_build(&self.target),
+                Wait::Compiler | Wait::Unknown => self.messages.clone(),
+            };
+            eprintln!("{}", self.crates.describe(&messages, elapsed));
+        })
     }
 
-    fn reason(&self) -> Option<&'static str> {
+    fn wait(&self) -> Wait {
         if self.messages.metadata().is_ok_and(|file| file.len() > 0) {
-            self.is_quiet.then_some("Cargo is compiling.")
+            Wait::Compiler
         } else if self.profile == Profile::Optimized && is_built_in_background(&self.target) {
-            Some("This needs the optimized build. Waiting for the watch, which is compiling it.")
+            Wait::Watch
         } else {
-            self.is_quiet.then_some(
-                "Cargo has compiled nothing yet. Another Cargo may have its lock, such as your \
-                 editor's.",
-            )
+            Wait::Unknown
+        }
+    }
+
+    fn reason(&self, wait: Wait) -> Option<&'static str> {
+        match wait {
+            Wait::Compiler => Some(
+                "Cargo is compiling. It builds the kit only once, and your code after each edit.",
+            ),
+            Wait::Watch => Some(
+                "This needs the optimized build. Waiting for the watch, which compiles it only \
+                 once.",
+            ),
+            Wait::Unknown => self.is_quiet.then_some(
+                "Cargo has compiled nothing yet, and may be downloading. Another Cargo may have \
+                 its lock, such as your editor's.",
+            ),
         }
     }
 }

@@ -50,6 +50,12 @@ pub fn announce_background_build(target: &Path) -> Option<File> {
     open_lock(target).filter(|file| matches!(lock::try_lock(file, Access::Shared), Ok(true)))
 }
 
+/// Returns the file that gets Cargo's messages about that build, so that others can show its
+/// progress.
+pub fn messages_of_background_build(target: &Path) -> PathBuf {
+    target.join("optimized/background.jsonl")
+}
+
 pub fn is_built_in_background(target: &Path) -> bool {
     let is_taken = |file: File| matches!(lock::try_lock(&file, Access::Exclusive), Ok(false));
     open_lock(target).is_some_and(is_taken)

@@ -1,18 +1,22 @@
 //! Compiles the kit's crates below a part's tests while the learner thinks: first unoptimized, then
-//! optimized. It does so once, because each save makes the rest of a build useless.
+//! optimized. It does so once, because each save makes the rest of a build useless. With
+//! `OPTIMIZED=0`, it leaves out the optimized build.
 //!
 //! The optimized build has its own folder, and thus its own lock. So it goes on during a round, and
 //! even a crate that takes longer than the time between two saves gets done. On Linux and macOS, it
 //! has a low priority.
 
+use crate::arguments::WatchSettings;
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::Interrupt;
-use crate::run::marks::{announce_background_build, is_kit_compiled, mark_as_built};
+use crate::run::marks::{
+    announce_background_build, is_kit_compiled, mark_as_built, messages_of_background_build,
+};
 use crate::run::profile::Profile;
 use course::{Part, Supervisor, cargo, root};
 use labos::files::canonical;
 use labos::process::lower_priority;
-use std::num::NonZeroU32;
+use std::fs::File;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::sync::Arc;
@@ -24,7 +28,7 @@ const MOST_STOPS: u32 = 3;
 pub struct BuildAhead {
     /// `None` if other trees may share the target directory. A build would replace their programs.
     target: Option<PathBuf>,
-    jobs: Option<NonZeroU32>,
+    settings: WatchSettings,
     /// The builds that have ended by themselves, by their packages. One that has failed has
     /// probably compiled the kit, so only the next watch tries it again.
     ended: Vec<(String, Profile)>,
@@ -39,10 +43,10 @@ struct Running {
 }
 
 impl BuildAhead {
-    pub fn new(jobs: Option<NonZeroU32>) -> BuildAhead {
+    pub fn new(settings: WatchSettings) -> BuildAhead {
         let target = Cargo::new(&Interrupt::default()).target_directory().ok();
         let target = target.filter(|it| canonical(it).is_ok_and(|it| it.starts_with(root())));
-        BuildAhead { target, jobs, ended: Vec::new(), stops: 0, running: None }
+        BuildAhead { target, settings, ended: Vec::new(), stops: 0, running: None }
     }
 
     /// Whether the first optimized build of the part's tests is still ahead, which takes minutes.
@@ -52,7 +56,8 @@ impl BuildAhead {
 
     fn is_open(&self, build: &(String, Profile)) -> bool {
         let lacks_it = |target: &PathBuf| !is_kit_compiled(&build.0, build.1, target);
-        !self.ended.contains(build) && self.target.as_ref().is_some_and(lacks_it)
+        let is_wanted = build.1 != Profile::Optimized || self.settings.optimized != Some(false);
+        is_wanted && !self.ended.contains(build) && self.target.as_ref().is_some_and(lacks_it)
     }
 
     fn next_build(&self, part: &Part) -> Option<(String, Profile)> {
@@ -83,6 +88,11 @@ impl BuildAhead {
         let of_thread = Arc::clone(&supervisor);
         let announcement =
             (profile == Profile::Optimized).then(|| announce_background_build(&target));
+        if announcement.is_some()
+            && let Ok(file) = File::create(messages_of_background_build(&target))
+        {
+            command.stdout(file);
+        }
         let thread = thread::spawn(move || {
             labos::signal::shield_children_from_ctrl_z();
             if of_thread.output(&mut command).ok().flatten().is_some_and(|it| it.status.success()) {
@@ -97,8 +107,8 @@ impl BuildAhead {
         let mut command = cargo();
         command.args(["build", "--keep-going", "--package", &part.package]);
         command.args(profile.cargo_options());
-        command.args(["--test", &part.binary]);
-        command.args(self.jobs.map(|jobs| format!("--jobs={jobs}")));
+        command.args(["--test", &part.binary, "--message-format=json-render-diagnostics"]);
+        command.args(self.settings.jobs.map(|jobs| format!("--jobs={jobs}")));
         command.current_dir(root()).stdout(Stdio::null()).stderr(Stdio::null());
         lower_priority(&mut command);
         command

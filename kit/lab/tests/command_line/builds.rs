@@ -1,7 +1,7 @@
 //! What the runner builds with the real Cargo, and whom it blames if that fails. The trees are
 //! tiny: their `linear` prints a word from their `raft`.
 
-use crate::bench::{Bench, Ran};
+use crate::bench::{Bench, Ran, await_file};
 use course::root;
 use std::fs::{self, File};
 use std::io::{BufRead, BufReader};
@@ -112,6 +112,42 @@ fn each_build_has_its_own_lock_and_a_wait_for_it_is_named() {
         Ran::from(lab.wait_with_output().unwrap()).says("<word>");
         assert!(other.wait().unwrap().success());
     }
+}
+
+/// Starts a build that stops in the second of three crates. Returns the lines up to its second
+/// report, which must come although Cargo has nothing new to say.
+fn progress_of(bench: &Bench, mut command: Command) -> Vec<String> {
+    let tree = tree(bench, "tree", "word");
+    let hold = bench.file("hold");
+    write(&tree.join("raft/build.rs"), HOLDS_CARGO);
+    command.env("HOLD", &hold).env("CARGO_BUILD_JOBS", "2");
+    let mut build = start_in(bench, &tree, command);
+    let mut lines = BufReader::new(build.stderr.take().unwrap()).lines().map(Result::unwrap);
+    let mut said: Vec<String> = Vec::new();
+    while said.iter().filter(|line| line.starts_with("  1 of 3 crates compiled after")).count() < 2
+    {
+        said.push(lines.next().unwrap_or_else(|| panic!("the build has ended: {said:?}")));
+    }
+    await_file(&hold);
+    fs::remove_file(&hold).unwrap();
+    assert!(build.wait().unwrap().success());
+    said
+}
+
+#[test]
+fn a_long_build_says_how_far_it_is() {
+    let bench = Bench::new("progress");
+    let said = progress_of(&bench, bench.lab(&["linear"], &[]));
+    assert!(said.iter().any(|line| line.contains("only once")), "{said:?}");
+}
+
+#[test]
+fn the_first_build_of_make_says_how_far_it_is_and_what_to_read() {
+    let bench = Bench::new("progress-of-make");
+    let script = root().join("kit/lab/build.sh");
+    let arguments = [script.to_str().unwrap(), "linear", "docs/start-here.md"];
+    let said = progress_of(&bench, bench.program("sh", &arguments, &[])).join("\n");
+    assert!(said.contains("only once") && said.contains("read docs/start-here.md"), "{said}");
 }
 
 #[test]

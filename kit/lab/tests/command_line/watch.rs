@@ -13,13 +13,17 @@ struct Terminal(Child);
 
 impl Terminal {
     fn with_watch(bench: &Bench, settings: &[(&str, &str)]) -> Terminal {
+        Terminal::with_command(bench, "watch", settings)
+    }
+
+    fn with_command(bench: &Bench, words: &str, settings: &[(&str, &str)]) -> Terminal {
         let arguments = ["-qec", "PS1='ready> ' bash --norc --noprofile -i", "/dev/null"];
         let mut script = bench.program("script", &arguments, settings);
         script.env("LAB", env!("CARGO_BIN_EXE_lab")).env("LAB_SEED", "7");
         script.env("HISTFILE", "").env_remove("DISPLAY").env_remove("WAYLAND_DISPLAY");
         let mut terminal = Terminal(script.stdin(Stdio::piped()).spawn().expect("script starts"));
         terminal.answer("", "ready> ");
-        terminal.answer("\"$LAB\" watch\n", "");
+        terminal.answer(&format!("\"$LAB\" {words}\n"), "");
         terminal
     }
 
@@ -77,6 +81,25 @@ fn the_learner_chooses_the_optional_part_and_returns() {
     assert!(terminal.answer("v", KEYS).contains("1A has no scenarios to play."));
     assert!(terminal.answer("f", KEYS).contains("Press r to go on with 2A."));
     terminal.answer("q", "ready> ");
+}
+
+#[test]
+fn the_watch_uses_only_the_unoptimized_build_if_it_is_told_to() {
+    for (value, is_optimized) in [("", true), ("0", false)] {
+        let bench = Bench::new(&format!("watch-optimized-{value}"));
+        let settings = [("OPTIMIZED", value)];
+        let mut terminal = Terminal::with_command(&bench, "make watch OPTIMIZED", &settings);
+        let round = terminal.answer("", KEYS);
+        // Only a build in the tree's own folder runs in the background.
+        let builds_ahead = is_optimized && bench.directory.starts_with(course::root());
+        assert_eq!(round.contains("compiled in the background"), builds_ahead, "{round}");
+        terminal.answer("g", "to return.");
+        for keys in ["4b\n", "t", "f"] {
+            let screen = terminal.answer(keys, KEYS);
+            assert_eq!(screen.contains("--profile optimized"), is_optimized, "{screen}");
+        }
+        terminal.answer("q", "ready> ");
+    }
 }
 
 #[test]

@@ -96,3 +96,17 @@ fn without_git_the_owners_profile_stays_and_the_kits_former_member_goes() {
     let manifest = bench.tree.text(MANIFEST);
     assert!(manifest.contains("rsm.opt-level") && !manifest.contains("gone"), "{manifest}");
 }
+
+#[test]
+fn a_dependency_that_the_kit_has_dropped_stays_only_if_the_owner_uses_it() {
+    for table in ["dev-dependencies", "target.'cfg(unix)'.dev-dependencies"] {
+        let bench = Bench::new();
+        bench.tree.append(MANIFEST, "rsm.path = 'rsm'\nunused = '1'\n");
+        bench.tree.record(|_| {});
+        bench.tree.append("raft/Cargo.toml", &format!("[{table}]\nrsm.workspace = true\n"));
+        bench.upgrade(&[]);
+        let manifest = bench.tree.text(MANIFEST);
+        assert!(manifest.contains("rsm.path") && !manifest.contains("unused"), "{manifest}");
+        bench.upgrade(&["is up to date"]);
+    }
+}

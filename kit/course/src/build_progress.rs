@@ -1,0 +1,83 @@
+//! Shows how far a long build is. Cargo itself prints nothing while it compiles a large crate.
+//! `kit/lab/build.sh` prints the same lines until this code is compiled.
+
+use crate::{SortedSet, cargo_messages};
+use std::fs;
+use std::path::Path;
+use std::process::{Command, Stdio};
+use std::sync::mpsc::{RecvTimeoutError, channel};
+use std::thread;
+use std::time::{Duration, Instant};
+
+/// A shorter build needs no explanation.
+const FIRST_REPORT: Duration = Duration::from_secs(3);
+const INTERVAL: Duration = Duration::from_secs(8);
+
+/// Runs `build`. Meanwhile, calls `report` every few seconds with the time so far.
+pub fn report_during<T>(build: impl FnOnce() -> T, mut report: impl FnMut(Duration) + Send) -> T {
+    let began = Instant::now();
+    thread::scope(|scope| {
+        let (_running, ended) = channel::<()>();
+        // Without the thread, the build is only silent.
+        let _ = thread::Builder::new().spawn_scoped(scope, move || {
+            let mut pause = FIRST_REPORT;
+            while ended.recv_timeout(pause) == Err(RecvTimeoutError::Timeout) {
+                report(began.elapsed());
+                pause = INTERVAL;
+            }
+        });
+        build()
+    })
+}
+
+/// Counts the crates of a build.
+pub struct CrateCount {
+    /// Lists the packages of the build. It runs once, and only for a long build.
+    list: Option<Command>,
+    programs: usize,
+    total: Option<usize>,
+}
+
+impl CrateCount {
+    /// The build compiles a package with its dependencies, and then some further programs, such as
+    /// its tests. `cargo` must be set up for the same tree.
+    pub fn new(mut cargo: Command, package: &str, programs: usize) -> CrateCount {
+        cargo.args(["tree", "--frozen", "--edges=no-dev", "--prefix=none", "--package", package]);
+        cargo.stdout(Stdio::piped());
+        CrateCount { list: Some(cargo), programs, total: None }
+    }
+
+    /// Returns the line for the screen. The file has Cargo's JSON messages so far.
+    pub fn describe(&mut self, messages: &Path, elapsed: Duration) -> String {
+        let compiled = count_compiled(&fs::read(messages).unwrap_or_default());
+        // Before its first crate, Cargo may still be downloading the packages.
+        if let Some(list) = self.list.take_if(|_| compiled > 0) {
+            self.total = count_packages(list).map(|packages| packages + self.programs);
+        }
+        let seconds = elapsed.as_secs();
+        match self.total {
+            // A package may have several crates, and the build has not ended.
+            Some(total) => {
+                format!(
+                    "  {} of {total} crates compiled after {seconds} s",
+                    compiled.min(total - 1)
+                )
+            }
+            None => format!("  {compiled} crates compiled after {seconds} s"),
+        }
+    }
+}
+
+/// Cargo reports a crate that is up to date like one that it has compiled.
+fn count_compiled(messages: &[u8]) -> usize {
+    let artifacts = cargo_messages(messages).filter(|it| it["reason"] == "compiler-artifact");
+    artifacts.filter(|it| it["target"]["kind"][0] != "custom-build").count()
+}
+
+fn count_packages(mut list: Command) -> Option<usize> {
+    let output = list.output().ok().filter(|output| output.status.success())?;
+    let lines = String::from_utf8_lossy(&output.stdout);
+    // A line begins with the name and the version. A repeated package has a mark at the end.
+    let packages = lines.lines().map(|line| Vec::from_iter(line.split(' ').take(2)));
+    Some(SortedSet::from_iter(packages).len()).filter(|count| *count > 0)
+}
