@@ -26,6 +26,10 @@ jobs:
       - uses: actions/checkout@v6
       - run: rustup toolchain install "$RUST" --profile minimal --component rustfmt,clippy
       - run: rustup toolchain install 1.88 --profile minimal
+      - name: Install the newest Rust that the README names
+        run: |
+          rustup toolchain install 1.96 --profile minimal
+          echo "RUST_NEWEST=$(dirname "$(rustup which --toolchain 1.96 cargo)")" >> "$GITHUB_ENV"
       - run: rustup default "$RUST"
       - uses: mamba-org/setup-micromamba@v3
       - name: Install the sandbox for grading

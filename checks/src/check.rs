@@ -23,6 +23,7 @@ mod packages;
 mod platforms;
 mod processes;
 pub mod programs;
+mod quiet;
 mod real_files;
 mod records;
 mod reference;

@@ -7,7 +7,7 @@ use course::{Make, root};
 use handout::tree::{self, Tree};
 use staff::work_tree::remove;
 use std::path::Path;
-use std::process::Command;
+use std::process::{self, Command};
 
 /// Reads a tree without its build and its history.
 pub fn files_of(tree: &Path) -> Result<Tree, Problem> {
@@ -17,10 +17,16 @@ pub fn files_of(tree: &Path) -> Result<Tree, Problem> {
 
 /// Returns the files that `make learn` writes.
 pub fn learners_files(edition: &str, through: &str) -> Result<Tree, Problem> {
-    let folder = empty_folder("tmp/learner")?;
+    learners_files_with(&[&format!("EDITION={edition}"), &format!("THROUGH={through}")])
+}
+
+/// Returns the files that `make learn` writes with these settings.
+pub fn learners_files_with(settings: &[&str]) -> Result<Tree, Problem> {
+    // Steps run side by side, each in its own process.
+    let folder = empty_folder(&format!("tmp/learner-{}", process::id()))?;
     let mut make = Command::new("make");
     Make::clear(make.current_dir(root()).arg("learn").arg(format!("DIR={}", folder.display())));
-    run(make.args([format!("EDITION={edition}"), format!("THROUGH={through}")]))?;
+    run(make.args(settings))?;
     let files = files_of(&folder)?;
     remove(&folder)?;
     Ok(files)

@@ -6,14 +6,21 @@
 
 use super::editions::foreign_paths;
 use super::marks::join_collapsing_blanks;
-use course::{edition, student_crates};
+use super::tree::Tree;
+use course::{LEGACY_DEPENDENCY, dependencies, edition, student_crates};
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::path::Path;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
+const MANIFEST: &str = "Cargo.toml";
+
 /// A later compiler may warn about the kit, and a student can do nothing about that.
 const NO_WARNINGS: &str = "[lints.rust]\nwarnings = \"allow\"";
+
+const WHY_ALL_ARE_USED: &str =
+    "// Without this, Cargo would advise you to remove the crates that you do not use yet.";
 
 /// A key with its value, or a string in an array.
 pub struct Entry<'e> {
@@ -40,6 +47,32 @@ pub fn adapt_workspace_manifest(
         format!("default-members = {:?}\n{}", default_members(entry.value), entry.source)
     };
     edit(&text, |entry| (entry.path == ["workspace", "members"]).then(|| with_default(entry)))
+}
+
+/// Removes each dependency of the workspace that no package of the tree inherits, because Cargo
+/// warns about it.
+pub fn remove_unused_dependencies(tree: &mut Tree) -> Result<(), String> {
+    let manifests = tree.iter().filter(|(path, _)| path.ends_with(MANIFEST));
+    let texts = manifests.map(|(_, bytes)| String::from_utf8_lossy(bytes));
+    let used = BTreeSet::from_iter(texts.flat_map(|text| upgrade::inherited_dependencies(&text)));
+    let Some(workspace) = tree.get_mut(Path::new(MANIFEST)) else { return Ok(()) };
+    let text = edit(&String::from_utf8_lossy(workspace), |entry| match entry.path {
+        ["workspace", "dependencies", name] if !used.contains(*name) => Some(String::new()),
+        _ => None,
+    })?;
+    *workspace = text.into_bytes();
+    Ok(())
+}
+
+/// Returns the last lines of a student's crate, which count as a use of each dependency. The table
+/// `[lints.cargo]` could silence Cargo too, but its older versions warn about that table.
+pub fn use_of_all(name: &str) -> String {
+    let mut crates = dependencies(name);
+    crates.retain(|dependency| *dependency != "std");
+    crates.push(LEGACY_DEPENDENCY);
+    crates.sort_unstable();
+    let imports = crates.iter().map(|dependency| dependency.replace('-', "_") + " as _");
+    format!("\n{WHY_ALL_ARE_USED}\nuse ::{{{}}};\n", Vec::from_iter(imports).join(", "))
 }
 
 /// Leaves out an optional crate and its tests, whose open tasks would stop plain `cargo test`.
@@ -115,4 +148,18 @@ fn with_separator(text: &str, span: Range<usize>) -> Range<usize> {
     let is_alone = before.ends_with('\n') && after.starts_with('\n');
     let end = text.len() - after.len();
     if is_alone { before.len()..end + 1 } else { span.start..end }
+}
+
+#[test]
+fn the_workspace_keeps_only_the_dependencies_that_a_package_inherits() {
+    let workspace = |names: &str| {
+        let entries = String::from_iter(names.chars().map(|name| format!("{name} = '1'\n")));
+        format!("[workspace.dependencies]\n{entries}").into_bytes()
+    };
+    let package = "[dependencies]\na.workspace = true\nb = '2'\n\
+                   [target.'cfg(unix)'.dependencies]\nc = { workspace = true }\n";
+    let mut tree = Tree::from([(MANIFEST.into(), workspace("abcd"))]);
+    tree.insert("raft/Cargo.toml".into(), package.into());
+    remove_unused_dependencies(&mut tree).expect("valid manifests");
+    assert_eq!(tree[Path::new(MANIFEST)], workspace("ac"));
 }

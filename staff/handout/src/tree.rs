@@ -119,6 +119,7 @@ pub fn handed_out(workspace: &Path, files: Tree, through: &Through) -> Result<Tr
             *text = adapt_for_handout(path, whole).map_err(about(path))?.into_bytes();
         }
     }
+    manifests::remove_unused_dependencies(&mut tree)?;
     tree.insert(SEARCH_FILTER.0.into(), SEARCH_FILTER.1.into());
     let readme = workspace.join(README);
     let text = fs::read(&readme).map_err(about(&readme))?;
@@ -271,7 +272,8 @@ pub fn adapt_for_handout(path: &Path, text: &str) -> Result<String, String> {
         Some("Makefile") => Ok(without_staff_makefiles(text)),
         _ if path.ends_with("Cargo.toml") => manifests::adapt_package_manifest(path, text),
         _ if path.ends_with("src/lib.rs") && in_student_crate(path) => {
-            Ok(with_allow_unused(&with_example_not_run(text)))
+            let name = path.iter().next().unwrap_or_default().to_string_lossy();
+            Ok(with_allow_unused(&with_example_not_run(text)) + &manifests::use_of_all(&name))
         }
         _ => Ok(text.to_owned()),
     }

@@ -115,7 +115,7 @@ fn a_file_of_a_later_part_comes_with_it_and_so_does_its_declaration() {
     let left = text(&tree, "raft/src/lib.rs");
     assert!(
         left.starts_with("//! Raft.\n\n#![allow(\n    unused,\n")
-            && left.ends_with("\n\nmod vote;\n"),
+            && left.contains(")]\n\nmod vote;\n\n"),
         "{left}"
     );
     let whole = super::tree(&workspace.at(""), &nothing().everything()).expect("a whole handout");
@@ -220,6 +220,25 @@ fn an_example_in_a_students_crate_is_compiled_only() {
     let text = without("raft/src/lib.rs", text);
     let (head, _) = expected.split_once("\n\n").expect("a head");
     assert!(text.starts_with(head), "{text}");
+}
+
+#[test]
+fn each_crate_of_a_student_uses_all_its_dependencies() {
+    for style in [Style::Guided, Style::Bare] {
+        let through = Through::nothing(&course::Course::load()).in_style(style);
+        let handout = tree(course::root(), &through).expect("the handout can be made");
+        for name in student_crates() {
+            let text = |file| String::from_utf8_lossy(&handout[&Path::new(name).join(file)]);
+            let mut inherited = upgrade::inherited_dependencies(&text("Cargo.toml"));
+            inherited.retain(|dependency| dependency != "std");
+            let library = text("src/lib.rs");
+            assert_eq!(library.matches(" as _").count(), inherited.len(), "{library}");
+            for dependency in inherited {
+                let import = dependency.replace('-', "_") + " as _";
+                assert!(library.contains(&import), "{name} does not use {dependency}");
+            }
+        }
+    }
 }
 
 #[test]
