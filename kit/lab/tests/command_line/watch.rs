@@ -86,7 +86,8 @@ fn the_learner_chooses_the_optional_part_and_returns() {
 #[test]
 fn the_watch_uses_only_the_unoptimized_build_if_it_is_told_to() {
     for (value, is_optimized) in [("", true), ("0", false)] {
-        let bench = Bench::new(&format!("watch-optimized-{value}"));
+        let name = format!("watch-optimized-{value}");
+        let bench = Bench { has_reference: true, ..Bench::new(&name) };
         let settings = [("OPTIMIZED", value)];
         let mut terminal = Terminal::with_command(&bench, "make watch OPTIMIZED", &settings);
         let round = terminal.answer("", KEYS);
