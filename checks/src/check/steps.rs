@@ -93,7 +93,7 @@ pub const STEPS: &[Step] = &[
     check_all("stored-runs", Copied, 80, compatibility::replay_stored_runs),
     gate("oldest-rust", Oldest, 230, platforms::test_with_oldest_rust),
     gate("api", Oldest, 70, compatibility::check_api),
-    check_all("quiet", Oldest, 700, quiet::check_new_workspaces),
+    check_all("quiet", Oldest, 1100, quiet::check_new_workspaces),
     check_all("other-targets", Oldest, 420, systems::lint_other_targets),
     gate("tree-tests", Alone, 730, test_programs::run_tree_tests),
     gate("library-tests", Alone, 690, test_programs::run_library_tests),
