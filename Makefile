@@ -44,6 +44,7 @@ solution-%: force ; @$(call FORWARD,lab)
 
 # With DIR, this tree upgrades another one. Other programs may set DIR in the environment.
 UPGRADER = upgrade
+upgrade: FIRST_PAGE = docs/setup.md
 upgrade:
 	@$(call FORWARD,$(if $(findstring command,$(origin DIR)),$(UPGRADER),lab))
 

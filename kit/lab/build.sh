@@ -1,6 +1,6 @@
 #!/bin/sh
 # Builds a program for make, and shows how far a long build is, as kit/course/src/build_progress.rs
-# does for all later builds. If the build fails, make's `cargo run` prints the errors.
+# does for all later builds. The exit code is Cargo's.
 #
 # Usage: build.sh PACKAGE [PAGE]
 # PAGE is given for a first build, as something to read meanwhile.
@@ -10,27 +10,26 @@ cargo=${CARGO:-cargo}
 package=$1
 page=$2
 
-# Prints Cargo's messages, and a line `tick` every second. Cargo stays in the foreground, because a
-# job in the background ignores Ctrl-C. The ticks end when their reader does.
+# Prints Cargo's own output, a line `"kind"..` for each crate, a line `tick` every second, and the
+# exit code. Cargo stays in the foreground, because a job in the background ignores Ctrl-C. The
+# ticks end when their reader does.
 build() {
 	while sleep 1 >/dev/null && echo tick; do :; done 2>/dev/null &
 	ticker=$!
-	$cargo build --package "$package" --message-format=json-render-diagnostics 2>&1
+	{
+		$cargo build --package "$package" --message-format=json-render-diagnostics
+		echo "exit code $?" >&2
+	} | grep --line-buffered -oE '"kind":\["(lib|proc-macro|bin)"'
 	kill $ticker 2>/dev/null
 }
 
-# The shell reads slowly, so it gets only the words that it needs.
-filter() {
-	grep --line-buffered -oE '^tick$|"kind":\["(lib|proc-macro|bin)"|Downloading|lock on [a-z]* dir'
-}
-
 introduce() {
-	echo "Cargo is compiling the kit's program \`$package\`. This happens only once."
+	echo "Cargo builds \`$package\` only once for this version of the kit and of Rust."
 	[ -n "$page" ] || return
 	case ${LC_ALL:-${LC_MESSAGES:-$LANG}} in
 	zh*) [ -e "docs/zh/${page#docs/}" ] && page=docs/zh/${page#docs/} ;;
 	esac
-	echo "It may take a few minutes. Meanwhile, you can read $page."
+	echo "This may take a few minutes. Meanwhile, you can read $page."
 }
 
 count_packages() {
@@ -41,16 +40,20 @@ count_packages() {
 report() {
 	# Before its first crate, Cargo may still be downloading the packages.
 	if [ $compiled -gt 0 ] && [ -z "$total" ]; then
-		introduce
 		total=$(count_packages)
 	fi
-	seconds=$(($(date +%s) - began))
+	count=$compiled
 	if [ "${total:-0}" -gt 0 ]; then
 		# A package may have several crates, and the build has not ended.
-		echo "  $((compiled < total ? compiled : total - 1)) of $total crates compiled after $seconds s"
-	else
-		echo "  $compiled crates compiled after $seconds s"
+		count="$((compiled < total ? compiled : total - 1)) of $total"
 	fi
+	echo "  $count crates compiled after $(($(date +%s) - began)) s"
+}
+
+on_tick() {
+	ticks=$((ticks + 1))
+	[ $ticks -ne 3 ] || introduce
+	[ $((ticks % 8)) -ne 3 ] || report
 }
 
 show_progress() {
@@ -58,17 +61,25 @@ show_progress() {
 	ticks=0
 	compiled=0
 	total=
-	while read -r word; do
-		case $word in
-		tick)
-			ticks=$((ticks + 1))
-			[ $((ticks % 8)) -ne 3 ] || report
+	said=
+	code=1
+	while IFS= read -r line; do
+		case $line in
+		tick) on_tick ;;
+		'"kind"'*) compiled=$((compiled + 1)) ;;
+		'exit code '*) code=${line##* } ;;
+		*'waiting for file lock on '*directory*)
+			echo "Waiting for another Cargo, such as your editor's."
 			;;
-		Downloading) echo "Cargo is downloading the crates that the kit needs." ;;
-		lock*) echo "Waiting for another Cargo, such as your editor's." ;;
-		*) compiled=$((compiled + 1)) ;;
+		*'spurious network error'* | *'Downloading crates'* | *'Updating '*index) echo "$line" ;;
+		'   Compiling '* | '  Downloaded '*) ;;
+		*) said="$said$line
+" ;;
 		esac
 	done
+	# After a success, `cargo run` repeats any warnings.
+	[ "$code" -eq 0 ] || printf '%s' "$said"
+	return "$code"
 }
 
-build | filter | show_progress >&2
+build 2>&1 | show_progress >&2

@@ -26,7 +26,7 @@ const KEYS: &str = "q quit ";
 
 /// The runner or Cargo prints one of these if it waits for a lock.
 const WAITS: [&str; 3] =
-    ["Waiting for", "Another Cargo", "Blocking waiting for file lock on build"];
+    ["Waiting for", "another Cargo", "Blocking waiting for file lock on build"];
 
 pub fn all_editions(_: &Course) -> Result<Vec<String>, Problem> {
     Ok(editions::all()?.iter().map(|edition| edition.name().to_owned()).collect())

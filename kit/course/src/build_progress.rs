@@ -5,13 +5,16 @@ use crate::{SortedSet, cargo_messages};
 use std::fs;
 use std::path::Path;
 use std::process::{Command, Stdio};
-use std::sync::mpsc::{RecvTimeoutError, channel};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::thread;
 use std::time::{Duration, Instant};
 
 /// A shorter build needs no explanation.
 const FIRST_REPORT: Duration = Duration::from_secs(3);
 const INTERVAL: Duration = Duration::from_secs(8);
+
+/// The list of packages is late while another Cargo downloads. A report then has no total.
+const WAIT_FOR_LIST: Duration = Duration::from_secs(1);
 
 /// Runs `build`. Meanwhile, calls `report` every few seconds with the time so far.
 pub fn report_during<T>(build: impl FnOnce() -> T, mut report: impl FnMut(Duration) + Send) -> T {
@@ -34,6 +37,7 @@ pub fn report_during<T>(build: impl FnOnce() -> T, mut report: impl FnMut(Durati
 pub struct CrateCount {
     /// Lists the packages of the build. It runs once, and only for a long build.
     list: Option<Command>,
+    listed: Option<Receiver<Option<usize>>>,
     programs: usize,
     total: Option<usize>,
 }
@@ -44,7 +48,7 @@ impl CrateCount {
     pub fn new(mut cargo: Command, package: &str, programs: usize) -> CrateCount {
         cargo.args(["tree", "--frozen", "--edges=no-dev", "--prefix=none", "--package", package]);
         cargo.stdout(Stdio::piped());
-        CrateCount { list: Some(cargo), programs, total: None }
+        CrateCount { list: Some(cargo), listed: None, programs, total: None }
     }
 
     /// Returns the line for the screen. The file has Cargo's JSON messages so far.
@@ -52,7 +56,12 @@ impl CrateCount {
         let compiled = count_compiled(&fs::read(messages).unwrap_or_default());
         // Before its first crate, Cargo may still be downloading the packages.
         if let Some(list) = self.list.take_if(|_| compiled > 0) {
-            self.total = count_packages(list).map(|packages| packages + self.programs);
+            let (sender, receiver) = channel();
+            let _ = thread::Builder::new().spawn(move || sender.send(count_packages(list)));
+            self.listed = Some(receiver);
+        }
+        if let Some(Ok(packages)) = self.listed.as_ref().map(|it| it.recv_timeout(WAIT_FOR_LIST)) {
+            self.total = packages.map(|packages| packages + self.programs);
         }
         let seconds = elapsed.as_secs();
         match self.total {

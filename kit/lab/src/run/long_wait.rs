@@ -3,7 +3,6 @@
 use crate::run::marks::{is_built_in_background, messages_of_background_build};
 use crate::run::profile::Profile;
 use course::{CrateCount, report_during};
-use std::mem;
 use std::path::PathBuf;
 
 pub struct Build {
@@ -31,7 +30,7 @@ impl Build {
         let mut last = None;
         report_during(cargo, |elapsed| {
             let wait = self.wait();
-            if mem::replace(&mut last, Some(wait)) != Some(wait) {
+            if last.replace(wait) != Some(wait) {
                 self.reason(wait).inspect(|reason| eprintln!("{reason}"));
             }
             let messages = match wait {
@@ -54,16 +53,16 @@ impl Build {
 
     fn reason(&self, wait: Wait) -> Option<&'static str> {
         match wait {
-            Wait::Compiler => Some(
-                "Cargo is compiling. It builds the kit only once, and your code after each edit.",
-            ),
+            Wait::Compiler => {
+                Some("Cargo is compiling. This happens only once for code that you do not edit.")
+            }
             Wait::Watch => Some(
                 "This needs the optimized build. Waiting for the watch, which compiles it only \
                  once.",
             ),
             Wait::Unknown => self.is_quiet.then_some(
-                "Cargo has compiled nothing yet, and may be downloading. Another Cargo may have \
-                 its lock, such as your editor's.",
+                "Cargo has compiled nothing yet. It may be downloading crates.\n\
+                 Or another Cargo may have its lock, such as your editor's.",
             ),
         }
     }

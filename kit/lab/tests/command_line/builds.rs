@@ -104,7 +104,7 @@ fn each_build_has_its_own_lock_and_a_wait_for_it_is_named() {
         let mut lab = start_in(&bench, &tree, bench.lab(&["linear"], &[]));
         let mut lines = BufReader::new(lab.stderr.take().unwrap()).lines().map(Result::unwrap);
         if is_in_the_way {
-            assert!(lines.any(|line| line.contains("Another Cargo may have its lock")));
+            assert!(lines.any(|line| line.contains("another Cargo may have its lock")));
         } else {
             assert!(lab.wait().unwrap().success());
         }
@@ -148,6 +148,18 @@ fn the_first_build_of_make_says_how_far_it_is_and_what_to_read() {
     let arguments = [script.to_str().unwrap(), "linear", "docs/start-here.md"];
     let said = progress_of(&bench, bench.program("sh", &arguments, &[])).join("\n");
     assert!(said.contains("only once") && said.contains("read docs/start-here.md"), "{said}");
+}
+
+#[test]
+fn a_failed_build_of_make_shows_the_errors_and_ends_with_cargos_code() {
+    let bench = Bench::new("errors-of-make");
+    let tree = tree(&bench, "tree", "word");
+    write(&tree.join("kit/course/src/lib.rs"), "pub const A: u8 = missing;");
+    let script = root().join("kit/lab/build.sh");
+    let build = bench.program("sh", &[script.to_str().unwrap(), "linear"], &[]);
+    let ran = run_in(&bench, &tree, build);
+    let said = &ran.exits(101).stderr;
+    assert!(said.contains("cannot find value `missing`") && !said.contains("Compiling"), "{said}");
 }
 
 #[test]
