@@ -64,7 +64,7 @@ pub fn remove_unused_dependencies(tree: &mut Tree) -> Result<(), String> {
     Ok(())
 }
 
-/// Returns the last lines of a student's crate, which count as a use of each dependency. The table
+/// Returns the lines for a student's crate that count as a use of each dependency. The table
 /// `[lints.cargo]` could silence Cargo too, but its older versions warn about that table.
 pub fn use_of_all(name: &str) -> String {
     let mut crates = dependencies(name);

@@ -273,7 +273,8 @@ pub fn adapt_for_handout(path: &Path, text: &str) -> Result<String, String> {
         _ if path.ends_with("Cargo.toml") => manifests::adapt_package_manifest(path, text),
         _ if path.ends_with("src/lib.rs") && in_student_crate(path) => {
             let name = path.iter().next().unwrap_or_default().to_string_lossy();
-            Ok(with_allow_unused(&with_example_not_run(text)) + &manifests::use_of_all(&name))
+            let text = with_allow_unused(&with_example_not_run(text));
+            Ok(after_attributes(&text, &manifests::use_of_all(&name)))
         }
         _ => Ok(text.to_owned()),
     }
@@ -308,6 +309,16 @@ fn with_allow_unused(text: &str) -> String {
     let head: usize = text.split_inclusive('\n').take_while(is_head).map(str::len).sum();
     let (head, rest) = text.split_at(head);
     format!("{head}\n{ALLOW_UNUSED_ATTRIBUTE}\n{}", rest.trim_start())
+}
+
+/// Adds an item above the crate's first one. At the end of the file, an upgrade could not merge it
+/// with whatever a student has appended.
+fn after_attributes(text: &str, item: &str) -> String {
+    let last_attribute = text.rfind("\n#![").expect("the handout has added an attribute");
+    let length = text[last_attribute..].find("]\n").map(|end| end + "]\n".len());
+    let end = length.map_or(text.len(), |length| last_attribute + length);
+    let (head, rest) = text.split_at(end);
+    format!("{head}{item}{rest}")
 }
 
 #[cfg(test)]

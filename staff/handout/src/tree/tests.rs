@@ -115,7 +115,7 @@ fn a_file_of_a_later_part_comes_with_it_and_so_does_its_declaration() {
     let left = text(&tree, "raft/src/lib.rs");
     assert!(
         left.starts_with("//! Raft.\n\n#![allow(\n    unused,\n")
-            && left.contains(")]\n\nmod vote;\n\n"),
+            && left.ends_with("\n\nmod vote;\n"),
         "{left}"
     );
     let whole = super::tree(&workspace.at(""), &nothing().everything()).expect("a whole handout");
