@@ -246,7 +246,9 @@ fn unread_failure(
     damaged: &[u8],
     later: impl Iterator<Item = io::Result<(u64, Vec<u8>)>>,
 ) -> Option<String> {
-    let is_failure = |line: &[u8]| String::from_utf8_lossy(line).contains(r#""what":"violated""#);
+    // Another program may have written the line again, with spaces.
+    let compact = |line: &[u8]| String::from_utf8_lossy(line).replace([' ', '\t'], "");
+    let is_failure = |line: &[u8]| compact(line).contains(r#""what":"violated""#);
     if is_failure(damaged) {
         return Some(String::from(". The damaged line records a failure"));
     }

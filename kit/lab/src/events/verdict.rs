@@ -97,7 +97,9 @@ impl fmt::Display for Verdict<'_> {
             let count = self.trace.events.len();
             return match self.trace.cut_off {
                 None => writeln!(out, "  no invariant is violated in these {count} events"),
-                Some(_) => writeln!(out, "  the invariants hold as far as the file was read"),
+                Some(_) => {
+                    writeln!(out, "  no verdict: only the first {count} events were checked")
+                }
             };
         }
         if let Some(gap) = &self.gap {
