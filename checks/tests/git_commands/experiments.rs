@@ -11,6 +11,7 @@ pub const CASES: &[fn(&Bench)] = &[
     without_a_repository,
     in_a_repository_of_somebody_else,
     in_a_larger_repository_of_their_own,
+    save_in_a_wrong_folder,
     undo_without_a_save,
     undo_long_after_a_save,
     the_answers_leave_the_repository,
@@ -127,6 +128,14 @@ fn in_a_larger_repository_of_their_own(bench: &Bench) {
     break_and_undo(bench, &learner, "true");
     assert!(outer.run(&format!("git show HEAD:labs/{NEW_FILE}")).contains("// my solution"));
     assert!(outer.has("other.rs", "// uncommitted"));
+}
+
+/// A repository inside the crate would hide the save from the undo.
+fn save_in_a_wrong_folder(bench: &Bench) {
+    let learner = bench.workspace();
+    solve(&learner);
+    learner.enter("raft").follow_blindly(&bench.save());
+    break_and_undo(bench, &learner, "true");
 }
 
 /// The undo must name the unsaved work that it removes, and the page must bring it back.
