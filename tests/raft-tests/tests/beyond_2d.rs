@@ -19,6 +19,9 @@ use raft_tests::beyond::{
 };
 use raft_tests::{Cluster, ELECTION_TIMEOUT, NetworkMode, Service, Slow, Snapshots};
 
+/// No test submits this many commands.
+const NO_SNAPSHOTS: Snapshots = Snapshots { interval: 1_000_000, offset: 0 };
+
 /// A follower crashes, some commands are committed, and it restarts behind a slow link. The link is
 /// repaired while the first snapshot is in flight, so a second snapshot and new entries overtake
 /// it.
@@ -90,7 +93,7 @@ fn requests_after_snapshot(cluster: Cluster) -> Figures {
     agree_all(&cluster);
     let leader = cluster.check_one_leader();
     let follower = cluster.after(leader, 1);
-    cluster.set_snapshots(leader, Snapshots { interval: 20, offset: 0 });
+    cluster.set_snapshots(leader, NO_SNAPSHOTS);
     cluster.set_snapshots(follower, Snapshots { interval: 2, offset: 0 });
     cluster.set_link(leader, follower, LinkFaults { reply_loss: 1.0, ..LinkFaults::default() });
     for _ in 0..3 {
@@ -296,8 +299,13 @@ fn take_snapshots_anyhow(cluster: &Cluster) {
 }
 
 /// Ends all faults, and checks that all servers agree, have caught up and have short logs.
+///
+/// The servers must first agree without a further snapshot, because the leader's next one would
+/// rescue a follower that is stuck. A correct Raft needs none: a leader has each entry in its log
+/// or in its present snapshot, and a service need never take another one.
 #[track_caller]
 fn finish(cluster: Cluster) -> Figures {
+    cluster.servers().for_each(|server| cluster.set_snapshots(server, NO_SNAPSHOTS));
     cluster.network().set_reliable(true);
     cluster.fix_links();
     for server in cluster.servers() {
@@ -306,6 +314,7 @@ fn finish(cluster: Cluster) -> Figures {
             cluster.restart(server);
         }
     }
+    agree_all(&cluster);
     check_logs_are_short(&cluster);
     cluster.finish()
 }
