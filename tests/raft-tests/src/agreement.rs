@@ -11,7 +11,7 @@ use raft::{Index, ServerId, Term};
 use trace::EventKind;
 
 /// How long [`Cluster::agree_on`] keeps trying in total. That is enough for several elections.
-const AGREEMENT_LIMIT: Duration = Duration::from_secs(10);
+pub(crate) const AGREEMENT_LIMIT: Duration = Duration::from_secs(10);
 
 /// How long [`Cluster::agree_on`] waits for a command that a leader has accepted.
 const COMMIT_LIMIT: Duration = Duration::from_secs(2);

@@ -11,12 +11,13 @@ pub mod timers;
 #[allow(deprecated)]
 pub use crate::earlier::disturb;
 
+use crate::agreement::{AGREEMENT_LIMIT, Repeat};
 use crate::hunt::{MemberFunctions, play, play_with_members};
 use crate::{Cluster, Retry, SNAPSHOT_INTERVAL, Service, Snapshots, Value};
 use ::hunt::long_scenario;
 use ::hunt::scenario::{Number, Servers, Step};
-use harness::Figures;
 use harness::checks::stop_if_failed;
+use harness::{Figures, step};
 use labrpc::{Cut, LinkFaults};
 use labrt::rand::random_range;
 use labrt::thread::sleep;
@@ -29,6 +30,12 @@ use std::ops::Range;
 /// shortly after `snapshot` has returned may hold ten more.
 const RAFT_STATE_LIMIT: usize = 4000;
 
+/// How long a call to a crashed server may take to fail.
+const LONGEST_CALL: Duration = Duration::from_secs(7);
+
+/// The time in which a server that is about to crash at a reply has done so.
+const CRASH_TIME: Duration = Duration::from_millis(100);
+
 /// Waits until `servers` servers have applied a new command, no matter who leads.
 #[track_caller]
 pub fn agree(cluster: &Cluster, servers: usize) {
@@ -39,6 +46,23 @@ pub fn agree(cluster: &Cluster, servers: usize) {
 #[track_caller]
 pub fn agree_all(cluster: &Cluster) {
     agree(cluster, cluster.size());
+}
+
+/// Cancels the planned crashes, restarts only the servers that have crashed, and waits until all
+/// servers have applied a new command.
+///
+/// A correct leader may still be waiting for a call to a server that was down, so the agreement
+/// gets that much more time.
+#[track_caller]
+pub fn agree_after_crashes(cluster: &Cluster) {
+    step!("the planned crashes are cancelled");
+    cluster.servers().for_each(|server| cluster.server_group().life(server.0).cancel_crashes());
+    sleep(CRASH_TIME);
+    for server in cluster.servers().filter(|server| cluster.has_crashed(*server)) {
+        cluster.restart(server);
+    }
+    let limit = LONGEST_CALL + AGREEMENT_LIMIT;
+    cluster.agree_within(Value::random(), cluster.size(), Repeat::Always, limit);
 }
 
 /// Makes every service take a snapshot every ten commands from now on. Checks that all servers

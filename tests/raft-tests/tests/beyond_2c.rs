@@ -13,7 +13,8 @@ use labrt::thread::{self, sleep};
 use labrt::time::{Duration, Instant};
 use raft::ServerId;
 use raft_tests::beyond::{
-    agree, agree_all, everything_at_once, figure_8, silent, start_some, wait_until,
+    agree, agree_after_crashes, agree_all, everything_at_once, figure_8, silent, start_some,
+    wait_until,
 };
 use raft_tests::{Cluster, ELECTION_TIMEOUT, Promise, Service, Value};
 use std::cell::Cell;
@@ -316,9 +317,7 @@ fn crash_at_a_reply(cluster: Cluster) -> Figures {
         }
         sleep(Duration::from_millis(random_range(0..400)));
     }
-    cluster.servers().for_each(|server| cluster.restart(server));
-    agree_all(&cluster);
-    cluster.finish()
+    finish_with_restart(cluster)
 }
 
 /// Servers restart at any moment, some at a reply. Requests in flight to them reach their next
@@ -356,6 +355,14 @@ fn requests_outlive_receivers(cluster: Cluster) -> Figures {
         }
     }
     cluster.network().set_reliable(true);
+    finish_with_restart(cluster)
+}
+
+/// Requires agreement both before and after a restart of all servers. The restart reveals what a
+/// server has not saved, but it would also rescue a server that is stuck.
+#[track_caller]
+fn finish_with_restart(cluster: Cluster) -> Figures {
+    agree_after_crashes(&cluster);
     cluster.servers().for_each(|server| cluster.restart(server));
     agree_all(&cluster);
     cluster.finish()

@@ -14,6 +14,7 @@ use labrpc::{Faults, LinkFaults};
 use labrt::rand::{random_bool, random_range};
 use labrt::thread::sleep;
 use labrt::time::Duration;
+use raft::ServerId;
 use raft_tests::beyond::{
     agree, agree_all, check_logs_are_short, everything_at_once, silent, start_some, wait_until,
 };
@@ -118,20 +119,8 @@ fn snapshot_keeps_the_tail_beyond_2d() {
 fn snapshot_keeps_the_tail(cluster: Cluster) -> Figures {
     cluster.network().set_long_delays(false);
     for _ in 0..10 {
-        stop_if_failed();
-        agree_all(&cluster);
-        let leader = cluster.check_one_leader();
-        let [follower, other] = [1, 2].map(|steps| cluster.after(leader, steps));
-        for server in cluster.servers() {
-            let interval = if server == follower { 20 } else { random_range(2..6) };
-            cluster.set_snapshots(server, Snapshots { interval, offset: 0 });
-        }
-        let deaf = LinkFaults { reply_loss: 1.0, ..LinkFaults::default() };
-        cluster.set_link(leader, follower, deaf);
-        for _ in 0..random_range(1..4) {
-            start_some(&cluster, leader, 4..15);
-            sleep(Duration::from_millis(random_range(0..150)));
-        }
+        let (leader, follower) = compact_while_replies_are_lost(&cluster);
+        let other = cluster.after(follower, 1);
         // The other server can neither lead nor keep the follower from standing for election.
         cluster.set_link(other, follower, silent());
         cluster.disconnect(leader);
@@ -139,7 +128,29 @@ fn snapshot_keeps_the_tail(cluster: Cluster) -> Figures {
         cluster.fix_links();
         cluster.connect(leader);
     }
+    // An election would rescue a follower that its leader has given up, so the last round has none.
+    compact_while_replies_are_lost(&cluster);
     finish(cluster)
+}
+
+/// Makes the leader take snapshots while the replies of a follower are lost. Returns the leader and
+/// that follower.
+fn compact_while_replies_are_lost(cluster: &Cluster) -> (ServerId, ServerId) {
+    stop_if_failed();
+    agree_all(cluster);
+    let leader = cluster.check_one_leader();
+    let follower = cluster.after(leader, 1);
+    for server in cluster.servers() {
+        let interval = if server == follower { 20 } else { random_range(2..6) };
+        cluster.set_snapshots(server, Snapshots { interval, offset: 0 });
+    }
+    let deaf = LinkFaults { reply_loss: 1.0, ..LinkFaults::default() };
+    cluster.set_link(leader, follower, deaf);
+    for _ in 0..random_range(1..4) {
+        start_some(cluster, leader, 4..15);
+        sleep(Duration::from_millis(random_range(0..150)));
+    }
+    (leader, follower)
 }
 
 /// A leader is disconnected with commands that no other server gets. It comes back after the others
@@ -155,31 +166,41 @@ fn snapshot_replaces_the_log_beyond_2d() {
 
 fn snapshot_replaces_the_log(cluster: Cluster) -> Figures {
     for _ in 0..6 {
-        stop_if_failed();
-        if random_bool(0.5) {
-            take_snapshots_anyhow(&cluster);
-        }
-        agree_all(&cluster);
-        let leader = cluster.check_one_leader();
-        cluster.disconnect(leader);
-        start_some(&cluster, leader, 30..45);
-        for _ in 0..random_range(1..4) {
-            agree(&cluster, 2);
-            let present = cluster.check_one_leader();
-            start_some(&cluster, present, 4..12);
-        }
-        agree(&cluster, 2);
-        if random_bool(0.5) {
-            cluster.restart(leader);
-        } else {
-            cluster.connect(leader);
-        }
+        return_with_a_wrong_log(&cluster);
         sleep(Duration::from_millis(random_range(0..200)));
         // The old leader may have to stand for election immediately, with the log that it has now.
         let new = cluster.check_one_leader();
         cluster.restart(new);
     }
+    // That restart would rescue an old leader that is stuck, so the last round goes without it.
+    // Calls fail soon, because the new leader may wait for one before it sends again.
+    cluster.network().set_long_delays(false);
+    return_with_a_wrong_log(&cluster);
     finish(cluster)
+}
+
+/// Disconnects the leader and gives it commands. Brings it back after the other servers have agreed
+/// on different commands.
+fn return_with_a_wrong_log(cluster: &Cluster) {
+    stop_if_failed();
+    if random_bool(0.5) {
+        take_snapshots_anyhow(cluster);
+    }
+    agree_all(cluster);
+    let leader = cluster.check_one_leader();
+    cluster.disconnect(leader);
+    start_some(cluster, leader, 30..45);
+    for _ in 0..random_range(1..4) {
+        agree(cluster, 2);
+        let present = cluster.check_one_leader();
+        start_some(cluster, present, 4..12);
+    }
+    agree(cluster, 2);
+    if random_bool(0.5) {
+        cluster.restart(leader);
+    } else {
+        cluster.connect(leader);
+    }
 }
 
 /// A service is slow, and still has to apply a batch of commands when a snapshot that covers them

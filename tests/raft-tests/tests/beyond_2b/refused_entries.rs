@@ -26,6 +26,8 @@ pub fn refused_entries(cluster: Cluster) -> Figures {
     sleep(ELECTION_TIMEOUT * 10);
     timers::check_needless_elections(&cluster, &watched);
     cluster.fix_links();
+    // The old leader's return may cause an election, which would rescue a follower that is stuck.
+    agree(&cluster, cluster.size() - 1);
     cluster.connect(leader);
     agree_all(&cluster);
     cluster.finish()
