@@ -55,11 +55,22 @@ impl Default for Scenario {
 
 impl Scenario {
     pub fn play(self) -> ScenarioResult {
+        self.play_rounds([self; ROUNDS])
+    }
+
+    /// Like [`Scenario::play`], with one more round that does not end with a restart. A restart
+    /// would rescue a server that the round's other faults have left stuck.
+    pub fn play_and_end_without_restart(self) -> ScenarioResult {
+        let last = Scenario { restarts: false, ..self };
+        self.play_rounds([self; ROUNDS].into_iter().chain([last]))
+    }
+
+    fn play_rounds(self, rounds: impl IntoIterator<Item = Scenario>) -> ScenarioResult {
         let cluster = Cluster::new(self.servers, self.network_mode, self.max_raft_state);
         // This client reads the results. A fix: in the course, it shares client 0's number.
         let mut checker = cluster.make_client(self.clients, cluster.servers());
-        for _ in 0..ROUNDS {
-            self.play_round(&cluster, &mut checker);
+        for round in rounds {
+            round.play_round(&cluster, &mut checker);
             self.check_sizes(&cluster);
         }
         cluster.finish()

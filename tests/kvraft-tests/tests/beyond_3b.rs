@@ -74,7 +74,7 @@ fn read_after_snapshot_beyond_3b() {
 }
 
 /// Links fail in one direction, and then all servers crash. The snapshots must record which
-/// requests are done.
+/// requests are done. In the last round, the servers must recover without a crash.
 #[test]
 fn one_way_links_beyond_3b() {
     graded(|| {
@@ -85,7 +85,7 @@ fn one_way_links_beyond_3b() {
             max_raft_state: Some(MAX_RAFT_STATE),
             ..Scenario::default()
         }
-        .play()
+        .play_and_end_without_restart()
     });
 }
 

@@ -160,6 +160,8 @@ fn long_history_beyond_4a() {
                 }
             }
         }
+        // The next check restarts each server, which could repair the leader's configurations.
+        client.query_all();
         controllers.check_on_all_servers(&mut client);
         controllers.finish(&mut client)
     });
