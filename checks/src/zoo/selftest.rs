@@ -1,5 +1,5 @@
-//! `checks selftest`: checks that the graded tests catch a selection of bugs and cheats from the
-//! zoo, and say what is wrong. It runs only one test on each patch, so it takes a few minutes.
+//! `checks selftest`: checks that the tests catch a selection of bugs and cheats from the zoo,
+//! and say what is wrong. It runs only one test on each patch, so it takes a few minutes.
 //!
 //! The bugs are caught in simulation, and those of Labs 2 and 5 also on real threads. The cheats
 //! pass for a working Raft while all servers share a process with the test. They are caught when
@@ -25,8 +25,12 @@ const SEEDS: u32 = 10;
 /// is below one in a million.
 const REAL_RUNS: usize = 40;
 
+/// A bug whose follower is stuck until the leader's next snapshot. About half of the runs fail even
+/// if the test's ending forces that snapshot, so nine in ten must fail.
+const STUCK_FOLLOWER: &str = "request-in-snapshot-refused";
+
 /// The selected patches, each with the test that must catch it.
-const SELECTED_PATCHES: [(&str, &str); 16] = [
+const SELECTED_PATCHES: [(&str, &str); 17] = [
     ("every-voter-leads", "initial_election_2a"),
     ("no-op-of-a-new-leader", "basic_agree_2b"),
     ("each-command-applied-by-its-own-thread", "fail_agree_2b"),
@@ -35,6 +39,7 @@ const SELECTED_PATCHES: [(&str, &str); 16] = [
     ("starts-empty", "persist_1_2c"),
     ("entries-not-saved", "persist_1_2c"),
     ("snapshot-index-off-by-one", "snapshot_basic_2d"),
+    (STUCK_FOLLOWER, "requests_after_snapshot_beyond_2d"),
     ("retries-applied-again", "unreliable_3a"),
     ("get-from-the-leaders-store", "persist_partition_unreliable_linearizable_3a"),
     ("done-when-appended", "one_partition_3a"),
@@ -115,15 +120,30 @@ fn catch(runner: &ZooRunner, patch: &Patch, test: &str, seeds: u32) -> Result<St
     }
     let simulated = stage(&["sim", &format!("SEEDS={seeds}")])?;
     caught.push(format!("simulated: {}", judge(&simulated, &patch.rules)?));
+    if patch.name == STUCK_FOLLOWER {
+        check_nearly_all_fail(&simulated)?;
+    }
     if EXAMPLES.iter().any(|(_, example)| *example == test) {
         caught.push(check_films(&work_tree, test, &simulated)?);
     }
-    let is_graded = runner.course.test(test).is_some();
-    if is_graded && course::LabKind::of(&patch.lab) == Some(course::LabKind::Raft) {
+    let is_in_table = runner.course.test(test).is_some();
+    if is_in_table && course::LabKind::of(&patch.lab) == Some(course::LabKind::Raft) {
         let runs = run_until_named(|| stage(&["test"]), &patch.rules)?;
         caught.push(format!("on real threads: {runs}"));
     }
     Ok(caught.join(", "))
+}
+
+fn check_nearly_all_fail(stage: &Stage) -> Result<(), Problem> {
+    let failed = stage.failures.len();
+    let runs = stage.runs;
+    if failed * 10 >= runs * 9 {
+        return Ok(());
+    }
+    Err(Problem::Found(format!(
+        "only {failed} of {runs} runs fail, instead of nine in ten; check whether the test's \
+         ending rescues the follower"
+    )))
 }
 
 /// Checks that at least half of the failures show a harm: by themselves, or when their films play
