@@ -45,7 +45,9 @@ impl Planter {
     pub fn sources(&self, patches: &[&Patch]) -> Result<Tree, String> {
         self.patched.replace(&self.sources)?;
         patches.iter().try_for_each(|patch| self.apply(patch))?;
-        self.patched.read()
+        let mut sources = self.patched.read()?;
+        empty_reference_tests(&mut sources);
+        Ok(sources)
     }
 
     fn apply(&self, patch: &Patch) -> Result<(), String> {
@@ -90,6 +92,16 @@ impl Planter {
         let work_tree = WorkTree::in_folder(&self.target.join("course"))?;
         work_tree.replace(tree)?;
         Ok(work_tree)
+    }
+}
+
+/// Empties the reference's own unit tests, which are not handed out. They need crates that a
+/// handout lacks, and would keep the step tests from compiling.
+fn empty_reference_tests(sources: &mut Tree) {
+    for (path, text) in sources {
+        if path.ends_with("tests.rs") || path.ends_with("testing.rs") {
+            *text = b"//! These tests are not handed out.\n".to_vec();
+        }
     }
 }
 
