@@ -76,7 +76,7 @@ fn simulate(parts: &[&str], seeds: u32) -> Result<Results, Problem> {
     let json = target_directory().join("reached.json");
     // The results of an earlier run must not count.
     let _ = fs::remove_file(&json);
-    let mut command = lab(&["test"]);
+    let mut command = lab(&["test", "--advice=0"]);
     Make::clear(&mut command);
     command.env("EDITION", edition().name());
     command.arg(format!("--seeds={seeds}")).arg(format!("--json={}", json.display())).args(parts);

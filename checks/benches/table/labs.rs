@@ -23,7 +23,7 @@ fn cpu_seconds(arguments: &[&str]) -> f64 {
     let folder = tempfile::tempdir().expect("cannot create a temporary directory");
     let file = folder.path().join("results.json");
     let mut lab = Command::new(env::var_os("CARGO").unwrap_or("cargo".into()));
-    lab.args(["lab", "test", "--json"]).arg(&file).args(arguments);
+    lab.args(["lab", "test", "--advice=0", "--json"]).arg(&file).args(arguments);
     // A test may fail on a busy machine.
     let output = lab.output().expect("cannot start cargo");
     let results = std::fs::read(&file);

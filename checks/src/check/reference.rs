@@ -115,7 +115,7 @@ pub fn run_lab_test(
     variables: &[(&str, &str)],
     json: &Path,
 ) -> Result<Results, Problem> {
-    let mut lab = lab(&["test", "--first"]);
+    let mut lab = lab(&["test", "--first", "--advice=0"]);
     lab.envs(variables.iter().copied());
     run(lab.args(arguments.split(' ')).args(options).arg("--json").arg(json))?;
     let results = Results::read(&fs::read(json).map_err(about(json))?)?;

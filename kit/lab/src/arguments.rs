@@ -35,6 +35,8 @@ pub struct TestArguments {
     pub keep: bool,
     /// Whether failures are only counted, without the work that their reports need.
     pub skips_reports: bool,
+    /// Whether a part that passes gets no second look.
+    pub skips_advice: bool,
     /// Whether to show the lines that the solution prints.
     pub shows_printed: bool,
     /// Whether the student's scenarios run with the parts that the selectors name.

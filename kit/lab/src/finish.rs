@@ -2,7 +2,7 @@
 
 mod estimate;
 mod play;
-mod stages;
+pub mod stages;
 
 use crate::arguments::TestArguments;
 use crate::exit::{CommandError, Exit};

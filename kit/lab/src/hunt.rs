@@ -181,7 +181,7 @@ fn shrink_and_report(
     let (again, width) = (command_to_reproduce(&selected, &run), session.screen().width);
     let as_generated = Run { seed: test.runs[0].seed, ..run.clone() };
     Progress::set(&built.artifacts.root, &test.name, Last::failed(&as_generated, again.clone()));
-    let failure = Failure { selected: &selected, run: &run, also: &[] };
+    let failure = Failure { selected: &selected, run: &run, also: &[], step: None };
     let mut end = String::new();
     if let Some(shrunk) = &shrunk {
         fs::write(built.artifacts.root.join(LAST_SHRUNK_FILE), text_to_keep(&run, shrunk))?;

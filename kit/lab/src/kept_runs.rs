@@ -8,17 +8,10 @@ use crate::run::interrupt::Interrupt;
 use course::MAKE;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
 
 /// Returns the folder in which the runner keeps the files of runs.
 pub fn folder() -> Result<PathBuf, CommandError> {
-    // One command may need the folder many times, and Cargo takes a tenth of a second to answer.
-    static FOLDER: OnceLock<PathBuf> = OnceLock::new();
-    if let Some(folder) = FOLDER.get() {
-        return Ok(folder.clone());
-    }
-    let target = Cargo::new(&Interrupt::default()).target_directory()?;
-    Ok(FOLDER.get_or_init(|| Artifacts::folder_in(&target)).clone())
+    Ok(Artifacts::folder_in(&Cargo::new(&Interrupt::default()).target_directory()?))
 }
 
 /// Returns the file with this name of the run of a test that commands show by default. If that run

@@ -184,7 +184,9 @@ impl Replay<'_> {
                     + &before.map_or_else(String::new, |run| earlier_failure_note(name, &run))
             }
             _ => {
-                let failure = Failure { selected: &self.selected, run: &run, also: &[] };
+                let step = self.session.failed_step(&built, self.selected.part, &run);
+                let step = step.as_ref();
+                let failure = Failure { selected: &self.selected, run: &run, also: &[], step };
                 failure.whole(Colors::for_stdout(), terminal::width())
             }
         };

@@ -20,5 +20,6 @@ pub mod runner;
 pub mod schedule;
 pub mod seed_batch;
 pub mod simulate;
+pub mod turns;
 pub mod unit_tests;
 pub mod verdict;

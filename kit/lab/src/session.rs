@@ -15,12 +15,13 @@ use crate::run::artifacts::Artifacts;
 use crate::run::cargo::{Cargo, Executables};
 use crate::run::interrupt::Interrupt;
 use crate::run::origin;
-use crate::run::profile::Profile;
+use crate::run::profile::{Profile, is_appeal, is_grading};
 use crate::run::results::Results;
 use crate::run::runner::{Runner, draw_seed};
 use crate::run::schedule::default_jobs;
 use crate::run::verdict::TestLimits;
 use crate::select::{SelectedTest, check_all_in_part, runnable_in_processes, select};
+use crate::steps::{FailedStep, test_steps};
 use course::{Course, Mode, Part, Run, Seeds, root};
 use std::sync::Mutex;
 use std::thread::available_parallelism;
@@ -75,9 +76,17 @@ impl<'s> Session<'s> {
         arguments: &'s TestArguments,
         tests: Vec<SelectedTest<'s>>,
     ) -> Result<Session<'s>, CommandError> {
-        let interrupt = Interrupt::watch()?;
+        Ok(Session::within(Interrupt::watch()?, arguments, tests))
+    }
+
+    /// Begins a session whose runs the caller can stop.
+    pub fn within(
+        interrupt: Interrupt,
+        arguments: &'s TestArguments,
+        tests: Vec<SelectedTest<'s>>,
+    ) -> Session<'s> {
         let session = Session { arguments, tests, interrupt, earlier_cpu: Duration::ZERO };
-        Ok(Session { earlier_cpu: session.cpu(), ..session })
+        Session { earlier_cpu: session.cpu(), ..session }
     }
 
     /// The CPU time of the tests, of their replays, and of the runner, which explains failures. It
@@ -115,6 +124,10 @@ impl<'s> Session<'s> {
         }
         // A finish has compiled the tests before its first stage.
         let cargo = Cargo::new(&self.interrupt).quiet_if(self.arguments.outlook.is_some());
+        self.build_with(&cargo, profile)
+    }
+
+    pub fn build_with(&self, cargo: &Cargo, profile: Profile) -> Result<BuildOutput, CommandError> {
         let mut artifacts = cargo.open_artifacts()?;
         artifacts.origins = origin::texts(&self.tests);
         let executables = cargo.build_tests(&self.tests, profile, &artifacts)?;
@@ -150,6 +163,22 @@ impl<'s> Session<'s> {
             cause_counts: Mutex::default(),
             replays: Mutex::default(),
         }
+    }
+
+    /// After a graded test has failed, returns the earliest step of its crate whose unit test fails
+    /// too. If there is none, it tries the crates below.
+    pub fn failed_step(&self, built: &BuildOutput, part: &Part, run: &Run) -> Option<FailedStep> {
+        // The watch and a finish run the step tests before the graded ones.
+        let is_wanted = !self.arguments.is_stage && !is_grading() && !is_appeal();
+        let is_bug = run.verdict.is_failure() && run.open_task().is_none();
+        if !is_wanted || !is_bug || part.is_beyond() {
+            return None;
+        }
+        // The first failure may have stopped the other runs.
+        self.interrupt.supervisor.resume();
+        let crates = part.student_crates().into_iter().rev();
+        let mut crates = crates.take_while(|_| self.interrupt.signal().is_none());
+        crates.find_map(|name| test_steps(name, part, &self.interrupt, &built.artifacts).failed)
     }
 
     /// Examines the failure that is reported in full, if it has happened on real threads. A

@@ -149,7 +149,7 @@ impl ShrinkSearch<'_> {
     /// Reports the failure of the smaller run, then how that run differs from the original.
     fn report(&self, smaller: &Run, shrunk: &ShrinkResult) -> String {
         let (selected, width) = (&self.selected, terminal::width());
-        let failure = Failure { selected, run: smaller, also: &[] };
+        let failure = Failure { selected, run: smaller, also: &[], step: None };
         let mut lines = Lines::new(width);
         lines.add("smaller", &describe_reduction(&shrunk.from, &shrunk.to));
         if shrunk.to.seed != self.seed {

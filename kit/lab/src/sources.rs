@@ -53,6 +53,13 @@ pub fn code_of(part: &Part) -> String {
     format!("{} {}", version(), hashes.collect::<Vec<_>>().join(" "))
 }
 
+/// Whether this tree is a clone with the solutions, and Git sees no edit in the code of a part.
+pub fn is_unedited_reference(part: &Part) -> bool {
+    root().join("staff").is_dir()
+        && root().join(".git").exists()
+        && code_version::has_changes(root(), &part.student_crates()) == Some(false)
+}
+
 #[test]
 fn each_save_of_a_source_is_noticed() {
     use std::time::Duration;

@@ -4,6 +4,10 @@
 //! and the unit test `steps::part_2a::step_3_...` belongs to step 3 of 2A. A step's row may also
 //! name graded tests, whose last results count after its unit tests have passed.
 
+mod failed_step;
+
+pub use failed_step::{FailedStep, TestedSteps, test_steps};
+
 use crate::progress::{Last, Progress};
 use crate::run::unit_tests::UnitFailure;
 use crate::tasks::Task;

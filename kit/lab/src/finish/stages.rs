@@ -137,9 +137,7 @@ fn simulations(part: &Part, most_seeds: u64, common: &TestArguments) -> Vec<(Str
     let is_named_alone = part.is_beyond() && !part.plays_scenarios();
     let prefix = if is_named_alone { "" } else { "sim-" };
     let stage = |count: u64| {
-        let mut arguments = selecting(vec![part.name.clone()], common);
-        arguments.request.mode = Mode::Sim;
-        arguments.request.seeds = count.to_string().parse().ok();
+        let mut arguments = simulating(vec![part.name.clone()], count, common);
         arguments.with_scenarios = true;
         let command = format!("{MAKE} {prefix}{} SEEDS={count}", part.name);
         (command, Work::Test(arguments))
@@ -177,6 +175,13 @@ fn hunting(hunt: &Part, from: u32, count: u32, common: &TestArguments) -> (Strin
     let tests = selecting(vec![hunt.name.clone()], common);
     let runs = NonZeroU32::new(count);
     (command, Work::Hunt(StressArguments { runs, ..StressArguments::hunt(tests, from) }))
+}
+
+pub fn simulating(selectors: Vec<String>, seeds: u64, common: &TestArguments) -> TestArguments {
+    let mut arguments = selecting(selectors, common);
+    arguments.request.mode = Mode::Sim;
+    arguments.request.seeds = seeds.to_string().parse().ok();
+    arguments
 }
 
 fn selecting(selectors: Vec<String>, common: &TestArguments) -> TestArguments {

@@ -117,12 +117,13 @@ impl Replay<'_> {
             let request = runner.request_to_follow(self.record, &self.header)?;
             last += &debugger_commands(&runner.process(self.selected(), request)?);
         }
+        let step = self.session.failed_step(&built, self.selected().part, &run);
         let report = match (run.verdict, &run.files) {
             (RunVerdict::Pass, Some(files)) => {
                 let log = short(&files.join(LOG_FILE)).display().to_string();
                 one_run::passed_lines(&run) + &labelled("log", &log)
             }
-            _ => Failure { selected: self.selected(), run: &run, also: &[] }
+            _ => Failure { selected: self.selected(), run: &run, also: &[], step: step.as_ref() }
                 .whole(Colors::for_stdout(), terminal::width()),
         };
         results.add(0, run);

@@ -6,13 +6,14 @@ use crate::findings::is_long;
 use crate::picture;
 use crate::report::color::Colors;
 use crate::report::screen::Screen;
-use crate::report::steps;
+use crate::report::{failed_step, steps};
 use crate::run::artifacts::{Artifacts, REPORT_FILE, add_to_report};
 use crate::run::profile::is_appeal;
 use crate::run::reproduce::{
     command_to_reproduce, command_to_shrink, command_to_simulate, is_replayed,
 };
 use crate::select::SelectedTest;
+use crate::steps::FailedStep;
 use crate::text::{after, counted, short, typed};
 use conclusion::{Conclusion, Need};
 use course::{LabKind, MAKE, Part, Run, RunRecord, SeedSearch, Statement, seed_with_version};
@@ -49,6 +50,8 @@ pub struct Failure<'f> {
     pub run: &'f Run,
     /// The names of the other tests that failed for the same reason.
     pub also: &'f [&'f str],
+    /// The earliest step whose unit test fails too.
+    pub step: Option<&'f FailedStep>,
 }
 
 /// The harness describes a server by its term and its log, which such a service lacks.
@@ -216,6 +219,12 @@ impl Failure<'_> {
             && self.selected.test.scenario.is_some()
         {
             conclusion.add(Need::Helpful, &form.labelled("during", &step));
+        }
+        // A failed step contains the bug more often than the guessed lines do, so it comes first.
+        if let Some(step) = self.step {
+            let mut lines = failed_step::heading(step, form.width);
+            lines.command("", &failed_step::command(step));
+            conclusion.add(Need::Deciding, &lines);
         }
         Evidence { run: self.run, explanation, form }.add_to(&mut conclusion);
         conclusion

@@ -8,6 +8,7 @@ use crate::report::one_run::observation;
 use crate::report::screen::Screen;
 use crate::run::results::{Results, TestResults, group_by_cause};
 use crate::select::SelectedTest;
+use crate::steps::FailedStep;
 use crate::text::counted;
 use course::Run;
 
@@ -30,13 +31,18 @@ fn kinds<'r>(tests: &'r [TestResults<'r>]) -> Vec<Vec<Reported<'r>>> {
 
 /// Returns the failure of these tests that is reported in full.
 pub fn first<'r>(tests: &'r [TestResults<'r>]) -> Option<&'r Run> {
-    kinds(tests).first().map(|kind| shown(kind).1)
+    first_with_test(tests).map(|(_, run)| run)
+}
+
+pub fn first_with_test<'r>(tests: &'r [TestResults<'r>]) -> Option<Reported<'r>> {
+    kinds(tests).first().map(|kind| shown(kind))
 }
 
 /// Returns the reports, with the `summary` of the invocation and its `last` lines. The summary
 /// follows the reports, unless it would leave the last one too little of the screen.
 pub fn reports(
     results: &Results,
+    step: Option<&FailedStep>,
     colors: Colors,
     screen: Screen,
     summary: &str,
@@ -49,7 +55,7 @@ pub fn reports(
         let ((selected, run), also) = (shown(kind), other_tests(kind));
         if place < MAX_BRIEF_REPORTS {
             let brief = Screen { height: BRIEF_ROWS, ..screen };
-            text += &Failure { selected, run, also: &also }.screen(colors, brief);
+            text += &Failure { selected, run, also: &also, step: None }.screen(colors, brief);
         } else {
             let word = colors.word(run);
             text += &format!("{word}  {}  {}\n", selected.test.name, observation(run));
@@ -74,7 +80,8 @@ pub fn reports(
         text += &format!("{summary}\n");
     }
     let ((selected, run), also) = (shown(first), other_tests(first));
-    text + &Failure { selected, run, also: &also }.screen(colors, screen.above(&end)) + &end + last
+    let failure = Failure { selected, run, also: &also, step };
+    text + &failure.screen(colors, screen.above(&end)) + &end + last
 }
 
 /// Returns the names of the tests that failed in this way, except the one that is reported.

@@ -58,7 +58,7 @@ pub fn command_to_shrink(selected: &SelectedTest, run: &Run) -> Option<String> {
 }
 
 /// Returns the simulation settings that the user set, each after a space.
-fn seed_settings() -> String {
+pub fn seed_settings() -> String {
     let by_hand = TestRequest::from_environment().unwrap_or_else(|unreadable| *unreadable.rest);
     by_hand
         .seed_affecting_variables()

@@ -39,8 +39,8 @@ pub struct UnitFailure {
 pub struct UnitTests<'i> {
     package: String,
     program: Executable,
-    /// The program is deleted when this is dropped.
-    _artifacts: Artifacts,
+    /// The program is deleted when this is dropped. `None` if the caller has the files.
+    _artifacts: Option<Artifacts>,
     names: Vec<String>,
     interrupt: &'i Interrupt,
 }
@@ -50,10 +50,29 @@ impl<'i> UnitTests<'i> {
         let cargo = Cargo::new(interrupt);
         let artifacts = cargo.open_artifacts()?;
         let program = cargo.build_unit_tests(package, &artifacts)?;
+        let tests = UnitTests::in_program(package, program, interrupt)?;
+        Ok(UnitTests { _artifacts: Some(artifacts), ..tests })
+    }
+
+    /// Builds the tests without the compiler's messages, among the files of a running command.
+    pub fn build_silently(
+        package: &str,
+        interrupt: &'i Interrupt,
+        artifacts: &'i Artifacts,
+    ) -> Result<UnitTests<'i>, CommandError> {
+        let program = Cargo::new(interrupt).silent().build_unit_tests(package, artifacts)?;
+        UnitTests::in_program(package, program, interrupt)
+    }
+
+    fn in_program(
+        package: &str,
+        program: Executable,
+        interrupt: &'i Interrupt,
+    ) -> Result<UnitTests<'i>, CommandError> {
         let mut tests = UnitTests {
             package: package.to_owned(),
             program,
-            _artifacts: artifacts,
+            _artifacts: None,
             names: Vec::new(),
             interrupt,
         };

@@ -42,15 +42,22 @@ fn read(workspace: &Path, path: &Path, sources: &mut BTreeMap<String, Vec<u8>>) 
 
 /// Returns the commit, as `1a2b3c4` or `1a2b3c4 and changes`. Returns `None` without Git.
 pub fn commit(workspace: &Path) -> Option<String> {
-    let git = |words: &[&str]| {
-        let mut command = Command::new("git");
-        let output = command.current_dir(workspace).args(words).stderr(Stdio::null()).output();
-        let output = output.ok().filter(|output| output.status.success())?;
-        Some(String::from_utf8_lossy(&output.stdout).trim().to_owned())
-    };
-    let commit = git(&["rev-parse", "--short", "HEAD"])?;
-    let changes = git(&["status", "--porcelain", "--", "*.rs", "*.toml", "*.lock"])?;
-    Some(if changes.is_empty() { commit } else { format!("{commit} and changes") })
+    let commit = git(workspace, &["rev-parse", "--short", "HEAD"])?;
+    let has_changes = has_changes(workspace, &["*.rs", "*.toml", "*.lock"])?;
+    Some(if has_changes { format!("{commit} and changes") } else { commit })
+}
+
+/// Whether these paths differ from the last commit. Returns `None` without Git.
+pub fn has_changes(workspace: &Path, paths: &[&str]) -> Option<bool> {
+    let changes = git(workspace, &[&["status", "--porcelain", "--"], paths].concat())?;
+    Some(!changes.is_empty())
+}
+
+fn git(workspace: &Path, words: &[&str]) -> Option<String> {
+    let mut command = Command::new("git");
+    let output = command.current_dir(workspace).args(words).stderr(Stdio::null()).output();
+    let output = output.ok().filter(|output| output.status.success())?;
+    Some(String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }
 
 #[test]

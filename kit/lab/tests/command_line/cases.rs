@@ -85,6 +85,11 @@ fn hunted() {
 }
 
 #[test]
+fn second_look() {
+    check(include_str!("cases/advice.txt"));
+}
+
+#[test]
 fn interrupted() {
     check(include_str!("cases/interrupted.txt"));
 }

@@ -25,7 +25,7 @@ fn failed(what: &str, shown_by: &str, rows: Vec<ThreadRow>) -> Run {
 
 fn with_failure<T>(run: &Run, work: impl FnOnce(&Failure) -> T) -> T {
     let course = sample::course();
-    work(&Failure { selected: &sample::all(&course)[0], run, also: &[] })
+    work(&Failure { selected: &sample::all(&course)[0], run, also: &[], step: None })
 }
 
 fn on_screen(run: &Run, screen: Screen) -> String {

@@ -280,8 +280,8 @@ pub fn is_slow_to_log(run: &Run) -> bool {
     run.simulated.as_ref().and_then(|it| it.points).is_some_and(|it| it > MAX_QUICK_POINTS)
 }
 
-/// Whether the machine has ended a run, which says nothing about the view.
-fn is_at_limit(run: &Run) -> bool {
+/// Whether the machine has ended a run. Another run of its seed may end differently.
+pub fn is_at_limit(run: &Run) -> bool {
     let cause = run.failure_cause();
     matches!(run.verdict, RunVerdict::Timeout | RunVerdict::Kit)
         || cause.is(CauseId::TimeLimit)
