@@ -3,7 +3,8 @@
 STAFF = appeal exercise grade
 CHECKS = check check-all quick unit-tests sweep check-course packages example reports selftest \
 	reached bench zoo zoo-check zoo-correct zoo-alarms zoo-explain zoo-hunt zoo-rates zoo-reach \
-	zoo-schedules zoo-several check-sources check-seeds check-reference check-handouts check-zoo
+	zoo-advice zoo-schedules zoo-several check-sources check-seeds check-reference \
+	check-handouts check-zoo
 
 .PHONY: clean-editions learner-help staff-help learn handout $(STAFF) $(CHECKS)
 

@@ -30,6 +30,7 @@ mod reference;
 mod samples;
 mod schedule;
 mod screens;
+mod second_look;
 mod seed_hashes;
 mod sources;
 mod stand_ins;

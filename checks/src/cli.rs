@@ -55,6 +55,8 @@ pub enum Command {
     ZooSeveral,
     /// Measures how soon the hunt finds each bug.
     ZooHunt,
+    /// Measures what the second look of `make test` finds.
+    ZooAdvice,
     /// Compares how often the hunt fails with how often that of an earlier release does.
     ZooRates,
     /// Counts the hunt's scenarios in which each kind of message arrives after each kind of event.
@@ -228,7 +230,7 @@ fn ignore_those_of_others(call: &mut Call, course: &Course) {
 
 fn zoo_command(word: &str) -> Result<Command, String> {
     const USE: &str = "use checks zoo check, correct, alarms, bugs, explain, several, hunt, rates, \
-                       reach or schedules";
+                       advice, reach or schedules";
     match word {
         "check" => Ok(Command::ZooCheck),
         "correct" => Ok(Command::ZooCorrect),
@@ -237,6 +239,7 @@ fn zoo_command(word: &str) -> Result<Command, String> {
         "several" => Ok(Command::ZooSeveral),
         "explain" => Ok(Command::ZooExplain),
         "hunt" => Ok(Command::ZooHunt),
+        "advice" => Ok(Command::ZooAdvice),
         "rates" => Ok(Command::ZooRates),
         "reach" => Ok(Command::ZooReach),
         "schedules" => Ok(Command::ZooSchedules),

@@ -20,6 +20,7 @@ mod releases;
 #[cfg(test)]
 #[path = "../../staff/src/sample.rs"]
 mod sample;
+mod tested_part;
 mod zoo;
 
 use cli::Command;

@@ -6,6 +6,7 @@
 //! same directory, one after another ([`WorkTree`](staff::work_tree::WorkTree)), so that Cargo
 //! rebuilds only the students' crates and the packages that depend on them.
 
+mod advice;
 mod alarms;
 pub mod bugs;
 mod correct;
@@ -58,6 +59,7 @@ pub fn zoo(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
         Command::ZooBugs => bugs::bugs(&runner, arguments)?,
         Command::ZooExplain => explain::explain(&runner, arguments)?,
         Command::ZooHunt => hunt::hunt(&runner, arguments)?,
+        Command::ZooAdvice => advice::advice(&runner, arguments)?,
         Command::ZooRates => rates::rates(&runner, arguments)?,
         Command::ZooReach => reach::reach(course, arguments)?,
         Command::ZooSchedules => schedules::schedules(&runner, arguments)?,

@@ -1,5 +1,6 @@
 //! The table of all steps, and the choice of those that a command runs.
 
+use super::second_look;
 use super::{CheckRun, book, experiments, logs_folder, new_tree, real_files, tree_layouts};
 use super::{
     answers, failure_path, learner_loop, learners, systems, test_programs, upgrades, valgrind,
@@ -75,6 +76,7 @@ pub const STEPS: &[Step] = &[
     check_all("handout-programs", Handout, 70, compatibility::check_programs_in_handout),
     check_all("mapreduce", Handout, 140, real_files::run_jobs),
     gate("loop", Handout, 120, learner_loop::follow_from_start),
+    gate("second-look", Handout, 60, second_look::follow_advice),
     gate("learners", Handout, 40, learners::check_patches),
     gate("lessons", Handout, 30, experiments::check_edits),
     check_all("variations", Handout, 420, samples::check_variations),
@@ -111,6 +113,7 @@ pub const STEPS: &[Step] = &[
     sweep("new-tree", Alone, new_tree::follow_watch).each(new_tree::all_editions),
     sweep("learners", Handout, learners::try_answers).each(learners::all_crates),
     sweep("experiments", Handout, experiments::run_experiments).each(experiments::all_learners),
+    sweep("second-look", Handout, second_look::spare_learner).each(experiments::all_learners),
     sweep("keep", Handout, failure_path::follow_in_learners_tree).each(|_| words("learner")),
     sweep("stored-runs", Copied, compatibility::replay_on_moved_sources).each(|_| words("moved")),
     sweep("edition-grading", Grading, editions::check_grading).each(|_| words("optimized")),
@@ -135,6 +138,7 @@ pub const STEPS: &[Step] = &[
     sweep("records", Alone, records::record_and_replay).each(|_| words("5 2 3 4 1")),
     on_request("quick-tests", Alone, test_programs::run_quick_tests),
     on_request("rewrite-reports", Alone, stored_reports::rewrite),
+    on_request("mutants", Handout, second_look::measure_mutants),
     on_request("screens", Handout, screens::write_all),
 ];
 

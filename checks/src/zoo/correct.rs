@@ -28,6 +28,10 @@ const EXPECTED_FAILURES: [(&str, &str); 3] = [
     ("term-0", "step_9_a_reply_from_a_later_term_unseats_the_leader"),
 ];
 
+pub fn departs_from_a_step(variation: &str) -> bool {
+    EXPECTED_FAILURES.iter().any(|(name, _)| *name == variation)
+}
+
 pub fn correct(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
     let mut specimens = runner.chosen(Kind::Correct, &arguments.names)?;
     if arguments.sample {

@@ -105,6 +105,7 @@ pub const COMMANDS: &[Command] = &[
     target("zoo-reach", Checks, "seeded patches"),
     target("zoo-schedules", Checks, "seeded patches"),
     target("zoo-hunt", Checks, "patches"),
+    target("zoo-advice", Checks, "patches"),
     target("zoo-rates", Checks, "patches"),
     target("zoo-explain", Checks, "patches"),
     target("zoo-several", Checks, "seeded"),

@@ -1,0 +1,70 @@
+//! Runs `make test` for one part in a work tree, and reads what its second look has found.
+
+use crate::problem::Problem;
+use course::{Edition, Part};
+use serde_json::Value;
+use staff::work_tree::WorkTree;
+use std::{fmt, fs, slice};
+
+pub struct TestedPart {
+    pub has_passed: bool,
+    /// The runner's file about its second look, or `Null` after a failure.
+    look: Value,
+    pub output: String,
+}
+
+impl TestedPart {
+    /// Simulates seed 0 of the graded tests, in the build that they use on real threads.
+    pub fn run(
+        work_tree: &WorkTree,
+        edition: &Edition,
+        part: &Part,
+        settings: &[&str],
+    ) -> Result<TestedPart, Problem> {
+        let name = format!("debug/second-look-{}-{}.json", edition.name(), part.name);
+        let file = work_tree.build.join(name);
+        // The look at an earlier tree must not count.
+        let _ = fs::remove_file(&file);
+        let is_on_raft = !["mr", "raft", "kvsrv1"].contains(&part.student_crate());
+        let build = if is_on_raft { "OPTIMIZED=1" } else { "OPTIMIZED=0" };
+        let arguments = [&["test", "MODE=sim", "SEED=0", "FIRST=1", build], settings].concat();
+        let (results, output) =
+            work_tree.run_make_tests(&arguments, slice::from_ref(&part.name), &[])?;
+        let has_passed = results.ended == "passed";
+        let look = fs::read(&file).ok().and_then(|text| serde_json::from_slice(&text).ok());
+        if look.is_none() && results.ended != "failed" {
+            return Err(Problem::Found(format!("neither a failure nor a second look:\n{output}")));
+        }
+        Ok(TestedPart { has_passed, look: look.unwrap_or_default(), output })
+    }
+
+    pub fn has_failed_step(&self) -> bool {
+        !self.look["steps"]["failed"].is_null()
+    }
+
+    /// Returns the command that replays the failed simulation of the second look.
+    pub fn replay(&self) -> Option<&str> {
+        self.look["failed_run"]["again"].as_str()
+    }
+
+    pub fn is_reported(&self) -> bool {
+        !self.has_passed || self.has_failed_step() || self.replay().is_some()
+    }
+}
+
+impl fmt::Display for TestedPart {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if !self.has_passed {
+            return write!(formatter, "a graded test fails");
+        }
+        let step = self.look["steps"]["failed"]["failure"]["test"].as_str();
+        let findings: Vec<&str> = step.into_iter().chain(self.replay()).collect();
+        if !findings.is_empty() {
+            write!(formatter, "advice on {}", findings.join(" and "))
+        } else if self.look["is_incomplete"] == true {
+            write!(formatter, "nothing, but the look is incomplete")
+        } else {
+            write!(formatter, "nothing")
+        }
+    }
+}

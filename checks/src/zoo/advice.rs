@@ -1,0 +1,88 @@
+//! `checks zoo advice`: measures how many bugs `make test` reports with its second look, and checks
+//! that the correct variations get no advice.
+
+use super::correct::{departs_from_a_step, tested};
+use super::run::{Specimen, ZooRunner};
+use crate::cli::Arguments;
+use crate::problem::Problem;
+use crate::tested_part::TestedPart;
+use course::{Part, edition};
+use staff::zoo::patch::Kind;
+
+const SETTINGS: [&str; 1] = ["REPORTS=0"];
+
+pub fn advice(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
+    let is_variation = |name: &String| runner.zoo.find(Kind::Correct, name).is_some();
+    let (variations, bugs): (Vec<_>, Vec<_>) =
+        arguments.names.iter().cloned().partition(is_variation);
+    let mut done = Vec::new();
+    if arguments.names.is_empty() || !bugs.is_empty() {
+        done.push(measure_bugs(runner, &bugs)?);
+    }
+    if arguments.names.is_empty() || !variations.is_empty() {
+        done.push(check_variations(runner, &variations)?);
+    }
+    Ok(done.join(", "))
+}
+
+/// The second look was tuned on the bugs with even numbers, so they run only if they are named.
+fn measure_bugs(runner: &ZooRunner, names: &[String]) -> Result<String, Problem> {
+    let mut specimens = runner.chosen(Kind::Bug, names)?;
+    specimens.retain(|bug| bug.patch.number % 2 == 1 || names.contains(&bug.patch.name));
+    // Cargo has less to do if the bugs of one part and one base follow each other.
+    specimens.sort_by_key(|bug| (&bug.patch.part, bug.base));
+    for of_lab in specimens.chunk_by(|one, next| one.patch.lab == next.patch.lab) {
+        let mut results = Vec::new();
+        for bug in of_lab {
+            let part = runner.course.parts_named(&bug.patch.part)[0];
+            let result = TestedPart::run(&runner.plant(bug)?, edition(), part, &SETTINGS);
+            let result = result.map_err(|problem| problem.at(&bug.patch.name))?;
+            println!("{} {bug}: {result}", part.name);
+            results.push(result);
+        }
+        println!("Lab {}: {}", of_lab[0].patch.lab, summary(&results));
+    }
+    Ok(format!("{} planted trees measured", specimens.len()))
+}
+
+fn summary(results: &[TestedPart]) -> String {
+    let graded = results.iter().filter(|result| !result.has_passed).count();
+    let simulated = results.iter().filter(|result| result.replay().is_some()).count();
+    let reported = results.iter().filter(|result| result.is_reported()).count();
+    format!(
+        "of {} planted trees, the graded tests find {graded}; with the second look {reported}, or \
+         {} without step tests",
+        results.len(),
+        graded + simulated
+    )
+}
+
+fn check_variations(runner: &ZooRunner, names: &[String]) -> Result<String, Problem> {
+    let variations = runner.chosen(Kind::Correct, names)?;
+    let mut accused = Vec::new();
+    for variation in &variations {
+        let name = &variation.patch.name;
+        let work_tree = runner.plant(variation)?;
+        for part in changed_parts(runner, variation) {
+            let result = TestedPart::run(&work_tree, edition(), part, &SETTINGS);
+            let result = result.map_err(|problem| problem.at(name))?;
+            let row = format!("{} {variation}: {result}", part.name);
+            println!("{row}");
+            if result.replay().is_some() || result.has_failed_step() && !departs_from_a_step(name) {
+                accused.push(row);
+            }
+        }
+    }
+    Problem::of(&accused)?;
+    Ok(format!("no false advice on {} correct variations", variations.len()))
+}
+
+/// Returns the parts that a variation must pass, and whose own crate it changes.
+fn changed_parts<'z>(runner: &ZooRunner<'z>, variation: &Specimen<'z>) -> Vec<&'z Part> {
+    let patch = variation.patch;
+    let names = tested(runner, variation).into_iter();
+    let all: Vec<&Part> = names.flat_map(|(name, _)| runner.course.parts_named(name)).collect();
+    let mut changed = all.clone();
+    changed.retain(|part| patch.crates.contains(part.student_crate()));
+    if changed.is_empty() { all } else { changed }
+}
