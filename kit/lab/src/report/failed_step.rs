@@ -12,7 +12,7 @@ pub fn heading(step: &FailedStep, width: usize) -> Lines {
     let FailedStep { part, number, places, .. } = step;
     let mut text = format!("a unit test of {part}, step {number} fails");
     if !places.is_empty() {
-        text += &format!(" ({})", places.join(", "));
+        text += &format!("; check {}, then the other code that it runs", places.join(", "));
     }
     let mut lines = Lines::new(width);
     lines.add("step", &text);
