@@ -140,7 +140,10 @@ fn on_action(action: Action) {
     let due = recording.0.lock().on_action(action);
     for (server, site, look) in due {
         let sight = recording.look(site, &*look);
-        recording.0.lock().on_sight(server, sight);
+        match action {
+            Action::Unwound(_) => recording.0.lock().on_sight_after_panic(server, sight),
+            _ => recording.0.lock().on_sight(server, sight),
+        }
     }
 }
 

@@ -83,7 +83,7 @@ fn notes(trace: &AnnotatedTrace, wrong: Option<Step>, sources: &Path) -> Option<
     });
     let solution = Solution::read(sources, view?);
     let handled = trace.states.iter().filter_map(|record| match record {
-        Record::Step(step) if step.state.is_some() => {
+        Record::Step(step) | Record::Unfinished(step) if step.state.is_some() => {
             let position = trace.events.binary_search_by_key(&step.handles?, |event| event.number);
             trace.events.get(position.ok()?)
         }

@@ -93,7 +93,8 @@ pub enum Record {
         at: f64,
         until: f64,
     },
-    /// The recording ends in the middle of this step, whose changes are unknown.
+    /// The recording ends in the middle of this step. If the step has a `state`, its thread has
+    /// panicked and left that state, which may be half updated. Otherwise its changes are unknown.
     Unfinished(Step),
     /// The recording ends because of the view at this place.
     Problem {

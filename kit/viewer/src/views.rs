@@ -48,7 +48,7 @@ impl<'t> Views<'t> {
         let unset = State::default();
         let states = records.iter().filter_map(|record| match record {
             Record::First { state, .. } => Some(state),
-            Record::Step(step) => step.state.as_ref(),
+            Record::Step(step) | Record::Unfinished(step) => step.state.as_ref(),
             _ => None,
         });
         let for_any_peer = |variable| match variable {
@@ -82,7 +82,9 @@ impl<'t> Views<'t> {
             };
             let position = match record {
                 Record::Step(step) if is_violation => step.after,
-                Record::Step(step) => step.until,
+                Record::Step(step) | Record::Unfinished(step @ Step { state: Some(_), .. }) => {
+                    step.until
+                }
                 Record::First { after, .. } | Record::End { after, is_early: true, .. } => *after,
                 Record::End { .. } => return None,
                 _ => 0,
@@ -109,7 +111,7 @@ impl<'t> Views<'t> {
                 self.changed.insert(server.server);
                 None
             }
-            Record::Step(step) => {
+            Record::Step(step) | Record::Unfinished(step @ Step { state: Some(_), .. }) => {
                 let (shown_by, latest) = self.latest.get_mut(step.server.server)?.as_mut()?;
                 let crash = self.crashes.get(&step.server);
                 if *shown_by != step.server || crash.is_some_and(|crash| *crash <= step.after) {

@@ -19,6 +19,10 @@ struct Piece {
 }
 
 impl Pieces {
+    pub(super) fn is_empty(&self) -> bool {
+        self.pieces.is_empty()
+    }
+
     /// Adds a change from `before` to the step's state, which these threads have made.
     pub(super) fn add_change(&mut self, threads: &SortedSet<u64>, before: &State, mut step: Step) {
         let changed = step.state.as_ref().map(|after| before.changes(after)).unwrap_or_default();

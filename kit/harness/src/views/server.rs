@@ -6,7 +6,7 @@ use course::{SortedMap, SortedSet};
 use labrpc::view_observer::Look;
 use labrt::watch::Part;
 use trace::Incarnation;
-use trace::states::State;
+use trace::states::{State, Step};
 
 pub(super) struct Server {
     pub(super) incarnation: Incarnation,
@@ -26,6 +26,8 @@ pub(super) struct Server {
     /// The threads that may have changed something since the last look that succeeded.
     pub(super) unseen: SortedSet<u64>,
     pub(super) pieces: Pieces,
+    /// The step that a panic has ended, if it had changed something.
+    pub(super) cut_short: Option<Step>,
 }
 
 /// A step that a thread has begun.

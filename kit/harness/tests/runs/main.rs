@@ -6,6 +6,7 @@
 
 #![forbid(unsafe_code)]
 
+mod assertions;
 mod choices;
 mod debugging;
 mod epilogue;

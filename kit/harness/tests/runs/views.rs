@@ -20,7 +20,7 @@ struct Shared {
     applied: RwLock<u64>,
 }
 
-fn begin() -> Events {
+pub(super) fn begin() -> Events {
     let events = Events::begin(1, |violation| panic!("{violation}"));
     events.record(EventKind::Started { server: Incarnation::default() });
     events

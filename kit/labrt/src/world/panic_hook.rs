@@ -107,7 +107,11 @@ impl World {
         if again {
             self.print_nested_panic(&message, place.as_deref().unwrap_or("an unknown place"));
         }
+        let is_first = !again && !current_sim().is_some_and(|sim| sim.is_outcome_decided());
         self.fail_here(FailureKind::Panic, message, place);
+        if is_first {
+            crate::watch::on_fatal_panic();
+        }
     }
 
     /// If a panic happens during another panic's unwinding, the process may abort before the first

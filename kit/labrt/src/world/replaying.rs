@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::hang_detector::{CHECK_INTERVAL, HangDetector};
-use super::{Failure, Options, World};
+use super::{Failure, FailureKind, Options, World};
 use crate::record::{Departure, Progress, Reason, Record, Replay, Side};
 use crate::sim::guard::watchdog_limit;
 
@@ -59,6 +59,10 @@ impl World {
         loop {
             let progress = replay.wait(TICK);
             if let Some(failure) = self.failure() {
+                if failure.kind == FailureKind::Panic {
+                    // A listener looks at the state while the thread unwinds.
+                    replay.wait(TICK * TICKS_FOR_LAST_STEP);
+                }
                 return Err(ReplayEnd::Failed(failure.into()));
             }
             if self.outcome.lock().is_finished {

@@ -15,6 +15,7 @@ use std::thread::panicking;
 use super::state::WorldFault;
 use super::{Engine, LIVELOCK_POINTS, SPIN_LIMIT, SwitchTarget, TaskId, WakeReason};
 use crate::limits::MAX_LEAKED_THREADS;
+use crate::output::is_unobserved;
 use crate::sim::backend::switch;
 use crate::sim::guard::write_to_stderr;
 use crate::sim::world_rules::{LeftoverThreads, RunPurpose};
@@ -116,6 +117,9 @@ impl Engine {
         if !self.is_unwinding() {
             self.yield_to_driver();
             self.unwind();
+        }
+        if is_unobserved() {
+            return;
         }
         let turns = {
             let mut state = self.state();
