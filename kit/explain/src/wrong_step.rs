@@ -47,7 +47,8 @@ pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
     senders::add(&mut findings, trace, evidence.run);
     if cause.is_panic() && findings.iter().all(|finding| finding.kind != Kind::Wrong) {
         let failed_at = evidence.run.failed_at.as_ref();
-        findings.extend(failed_at.and_then(|at| panic_in_step(&at.thread, trace, &trace.states)));
+        findings
+            .extend(failed_at.and_then(|at| panic_in_step(&at.thread, trace, evidence.sources)));
     }
     findings
 }
@@ -96,8 +97,10 @@ fn of_departures(
     findings
 }
 
-/// If a server's thread has panicked in the middle of a step, returns the state before that step.
-fn panic_in_step(thread: &str, trace: &AnnotatedTrace, records: &[Record]) -> Option<Finding> {
+/// If a server's thread has panicked in the middle of a step, returns the state before that step,
+/// and what the step had changed by then.
+fn panic_in_step(thread: &str, trace: &AnnotatedTrace, sources: &Path) -> Option<Finding> {
+    let records = &trace.states;
     let (name, _) = thread.split_once('/')?;
     let step = records.iter().rev().map_while(|record| match record {
         Record::Unfinished(step) => Some(Some(step)),
@@ -118,6 +121,17 @@ fn panic_in_step(thread: &str, trace: &AnnotatedTrace, records: &[Record]) -> Op
     let event = trace.events.iter().find(|event| Some(event.number) == step.handles);
     if let Some(message) = event.and_then(|event| words.message(event)) {
         finding.add_detail(sentence!("label-handling"), message, None);
+    }
+    let view = records.iter().find_map(|record| match record {
+        Record::First { place, .. } => Some(place),
+        _ => None,
+    });
+    if let Some((after, view)) = step.state.as_ref().zip(view) {
+        let observed = Observed::new(step, state, after, event);
+        add_changes(&mut finding, observed, None, &words, &Solution::read(sources, view));
+        if finding.details.iter().any(|detail| detail.place.is_some()) {
+            finding.add_detail(sentence!("label-changed"), sentence!("lines-guessed"), None);
+        }
     }
     Some(finding)
 }
@@ -197,20 +211,7 @@ fn wrong_step(departure: &Departure, trace: &AnnotatedTrace, solution: &Solution
         finding.add_detail(sentence!("label-handling"), text, place);
     }
     if let Some(observed) = observed {
-        let mut changes = observed.before.changes(observed.after);
-        let blamed = departure.fault.blame.variable();
-        // Each election gives all peers their first indexes.
-        let is_elected = observed.before.role != Role::Leader;
-        let is_routine = |variable: &Variable| {
-            is_elected && matches!(variable, Variable::Match(_) | Variable::Next(_))
-        };
-        changes.retain(|variable| Some(*variable) == blamed || !is_routine(variable));
-        sorted::sort_by_key(&mut changes, |variable| Some(*variable) != blamed);
-        for variable in changes.into_iter().take(ROWS) {
-            let change = words.change(variable, observed.before, observed.after);
-            let line = solution.line_of(observed, variable);
-            finding.add_detail(sentence!("label-changed"), change, line.map(|line| line.place));
-        }
+        add_changes(&mut finding, observed, departure.fault.blame.variable(), &words, solution);
     }
     let suspects = solution.suspects(departure.fault.blame, observed, message, ROWS);
     let has_guessed_change = finding.details.iter().skip(1).any(|it| it.place.is_some());
@@ -224,4 +225,27 @@ fn wrong_step(departure: &Departure, trace: &AnnotatedTrace, solution: &Solution
         finding.add_detail(sentence!("label-look-at"), text, Some(line.place));
     }
     finding
+}
+
+/// Adds a row for each of a step's first changes, beginning with the blamed variable.
+fn add_changes(
+    finding: &mut Finding,
+    observed: Observed,
+    blamed: Option<Variable>,
+    words: &Words,
+    solution: &Solution,
+) {
+    let mut changes = observed.before.changes(observed.after);
+    // Each election gives all peers their first indexes.
+    let is_elected = observed.before.role != Role::Leader;
+    let is_routine = |variable: &Variable| {
+        is_elected && matches!(variable, Variable::Match(_) | Variable::Next(_))
+    };
+    changes.retain(|variable| Some(*variable) == blamed || !is_routine(variable));
+    sorted::sort_by_key(&mut changes, |variable| Some(*variable) != blamed);
+    for variable in changes.into_iter().take(ROWS) {
+        let change = words.change(variable, observed.before, observed.after);
+        let line = solution.line_of(observed, variable);
+        finding.add_detail(sentence!("label-changed"), change, line.map(|line| line.place));
+    }
 }

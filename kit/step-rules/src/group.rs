@@ -4,7 +4,9 @@ use crate::doubts::Agreement;
 use crate::life::{Change, Life};
 use crate::members::Members;
 use crate::server::{Found, Reply, Request, Server, has_entry};
-use crate::{Departure, answers, commits, duties, elections, logs, outputs, restarts, waits};
+use crate::{
+    Departure, answers, commits, cut_short, duties, elections, logs, outputs, restarts, waits,
+};
 use course::{SortedMap, sorted};
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -111,6 +113,9 @@ impl<'r> Group<'r> {
                 walk.on_step(change, agreement);
             }
             walk.on_time(event);
+            for server in walk.servers.values() {
+                walk.departures.extend(cut_short::check(server, &walk.truth, event.number));
+            }
         }
         walk.departures
     }

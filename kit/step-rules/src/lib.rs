@@ -11,6 +11,7 @@
 //!   peer's log really has. Correct designs know more than figure 2 uses.
 //! - A refusal of entries may have any reason, unless it denies the previous entry.
 //! - Something that is left undone counts only after several chances to do it (`duties`).
+//! - A step that a panic has ended is judged only by what it has done (`cut_short`).
 //! - If the view never agrees with the messages about a variable, it is the view that is doubted.
 //!
 //! These rules judge a run after its end. Unlike `rules`, this crate is therefore never optimized.
@@ -27,6 +28,7 @@ use trace::{Event, FactKind};
 
 mod answers;
 mod commits;
+mod cut_short;
 mod doubts;
 mod duties;
 mod elections;
@@ -86,6 +88,8 @@ pub struct Departure {
     pub fault: Fault,
     /// The step, with the states before and after it. `None` if no step is to blame.
     pub step: Option<(Step, State, State)>,
+    /// Whether a panic has ended that step.
+    pub is_cut_short: bool,
     /// The event of the request or the reply that the server was handling.
     pub handles: Option<u64>,
     /// The first and the last event at which it showed.

@@ -30,6 +30,8 @@ pub(crate) struct Life<'r> {
     pub(crate) steps: Vec<Change<'r>>,
     /// The steps that have changed something.
     changes: Vec<Change<'r>>,
+    /// The step that a panic has ended. It is not among `steps`, so no other rule sees its state.
+    pub(crate) cut_short: Option<Change<'r>>,
     /// The event in which it crashes. What it does afterwards does not count.
     pub(crate) crashed: u64,
     /// The last event that can be judged. Afterwards it has crashed, or its state is unknown.
@@ -81,6 +83,9 @@ impl<'r> Life<'r> {
                 (Some(life), _) => {
                     life.known_until = life.known_until.min(step.after);
                     life.is_unfinished = true;
+                    if let Some(after) = &step.state {
+                        life.cut_short = Some(Change { step, before: life.last_state(), after });
+                    }
                 }
                 (None, _) => {}
             }
@@ -98,6 +103,7 @@ impl<'r> Life<'r> {
             first_appends: SortedMap::new(),
             steps: Vec::new(),
             changes: Vec::new(),
+            cut_short: None,
             crashed: u64::MAX,
             known_until: u64::MAX,
             is_unfinished: false,

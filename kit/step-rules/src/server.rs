@@ -224,6 +224,7 @@ impl<'r> Server<'r> {
             at: change.map_or(at, |change| change.step.at),
             fault,
             step: change.map(owned),
+            is_cut_short: false,
             handles: handles.or_else(|| change?.step.handles),
             shown: event..=event,
             state: self.state.clone(),

@@ -9,6 +9,7 @@ fn the_cases_are_judged_as_they_say() {
         ("logs.txt", include_str!("logs.txt")),
         ("commits.txt", include_str!("commits.txt")),
         ("restarts.txt", include_str!("restarts.txt")),
+        ("cut_short.txt", include_str!("cut_short.txt")),
     ];
     trace_text::check_with_denials(
         &files,

@@ -11,6 +11,7 @@
 //! | `log=1,1,2`, `snapshot=4(t1)`, `bytes=abc` | the terms of the entries; the snapshot |
 //! | `next1=3`, `match1=2`, `members=0,1` | as named |
 //! | `mixed` | the step is mixed |
+//! | `panics` | a panic cuts the step short |
 //! | `keeps` | the step leaves the message to the next one |
 
 use std::collections::BTreeMap;
@@ -82,7 +83,8 @@ impl Shown {
             });
         }
         if !starts {
-            records.push(Record::Step(Step {
+            let record = if words.contains(&"panics") { Record::Unfinished } else { Record::Step };
+            records.push(record(Step {
                 server: self.incarnation,
                 after: event.number - 1,
                 until: event.number,
@@ -130,7 +132,7 @@ fn set(state: &mut State, word: &str) {
         "next" => put(&mut state.next),
         "match" => put(&mut state.matched),
         "members" => state.members = Some(numbers().map(|member| member as usize).collect()),
-        "starts" | "mixed" | "keeps" => {}
+        "starts" | "mixed" | "keeps" | "panics" => {}
         _ => panic!("unknown variable in {word:?}"),
     }
 }

@@ -114,25 +114,55 @@ fn a_view_that_is_missing_or_doubted_is_only_a_note() {
 fn a_panic_in_a_step_has_the_state_before_it_and_its_message() {
     let steps = "S0 -> S1 AppendEntries t1 [1] arrived\n-- S1 term=1 log=1\n\
         S0 -> S1 AppendEntries t1 after 5(t1) arrived\n-- S1";
-    let trace = AnnotatedTrace::from(trace_text::trace(steps));
-    let mut records = trace_text::states(&trace.events);
-    assert_eq!(panic_in_step("S1/handler", &trace, &records), None);
-    let Record::Step(step) = records[2].clone() else { panic!("no step") };
-    records[2] = Record::Unfinished(step);
-    assert_eq!(panic_in_step("S2/handler", &trace, &records), None);
+    let mut trace = AnnotatedTrace::from(trace_text::trace(steps));
+    trace.states = trace_text::states(&trace.events);
+    assert_eq!(panic_in_step("S1/handler", &trace, "".as_ref()), None);
+    let Record::Step(step) = trace.states[2].clone() else { panic!("no step") };
+    trace.states[2] = Record::Unfinished(step);
+    assert_eq!(panic_in_step("S2/handler", &trace, "".as_ref()), None);
     let expected = [
         "before the transition that panicked, S1 had: role follower, currentTerm 1, log [1:t1], \
          commitIndex 0, lastApplied 0",
         "handling AppendEntries t1, no entries after 5 (t1), commit 0, from S0",
     ];
-    assert_eq!(rows(&panic_in_step("S1/handler", &trace, &records).expect("a finding")), expected);
+    assert_eq!(
+        rows(&panic_in_step("S1/handler", &trace, "".as_ref()).expect("a finding")),
+        expected
+    );
+}
+
+#[test]
+fn a_panic_in_a_legal_step_shows_its_changes_without_blame() {
+    let trace = trace_text::trace("-- S0 term=1 vote=0 candidate\n-- S0 term=2 panics");
+    let findings = findings_with(trace.into(), CauseId::Panic, None);
+    assert_eq!(findings.iter().map(|it| it.kind).collect::<Vec<_>>(), [Kind::Clue]);
+    assert_eq!(rows(&findings[0])[1..], ["changed currentTerm: 1 -> 2"]);
+}
+
+#[test]
+fn an_assertion_after_a_step_is_tied_only_to_the_last_step_of_its_thread() {
+    let is_blamed = |steps: &str, thread: &str| {
+        let trace = trace_text::trace(steps).into();
+        let findings = findings_in_thread(trace, CauseId::Panic, None, thread);
+        findings.iter().any(|finding| finding.kind == Kind::Wrong)
+    };
+    let wrong = "-- S0 term=1 vote=0 candidate\n-- S0 leader";
+    assert!(is_blamed(wrong, "thread"));
+    assert!(!is_blamed(wrong, "another thread"));
+    assert!(!is_blamed(&format!("{wrong}\n-- S0 panics"), "thread"));
+    assert!(!is_blamed("-- S0 term=1 vote=0 candidate", "thread"));
+}
+
+fn findings_with(trace: AnnotatedTrace, id: CauseId, disorder: Option<Disorder>) -> Vec<Finding> {
+    findings_in_thread(trace, id, disorder, "S0/ticker")
 }
 
 /// Returns the findings of a run that fails after these events. A broken rule names the last one.
-fn findings_with(
+fn findings_in_thread(
     mut trace: AnnotatedTrace,
     id: CauseId,
     disorder: Option<Disorder>,
+    thread: &str,
 ) -> Vec<Finding> {
     let kind = match id {
         CauseId::Panic => CauseKind::Panic,
@@ -148,7 +178,7 @@ fn findings_with(
     if let Some(Record::End { disorders, .. }) = trace.states.last_mut() {
         disorders.extend(disorder);
     }
-    let failed_at = Some(FailedAt { thread: "S0/ticker".into(), ..FailedAt::default() });
+    let failed_at = Some(FailedAt { thread: thread.into(), ..FailedAt::default() });
     let cause = Some(Cause::new(kind, id, ""));
     let run = Run { verdict: RunVerdict::Fail, cause, failed_at, ..Run::default() };
     find(&Evidence { run: &run, trace: Some(&trace), folder: None, sources: "".as_ref() })

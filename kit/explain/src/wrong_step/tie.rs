@@ -6,8 +6,8 @@ use super::{restart, senders};
 use course::{CauseId, CauseKind, Run, SortedSet};
 use std::time::Duration;
 use step_rules::{Blame, Departure};
-use trace::file::{AnnotatedTrace, Trace};
-use trace::states::{State, Variable};
+use trace::file::AnnotatedTrace;
+use trace::states::{Record, State, Variable};
 use trace::{Entries as _, Event, EventKind, Fact};
 
 /// What repeats until a failure shows in this time before it, which covers an election timeout.
@@ -19,7 +19,7 @@ const MIN_SECONDS_STUCK: f64 = 0.5;
 /// A failure, and the departures of its run.
 struct Case<'c, 'd> {
     departures: &'d [Departure],
-    trace: &'c Trace,
+    trace: &'c AnnotatedTrace,
     /// The events up to the failure, or as far as the steps are known.
     events: &'c [Event],
 }
@@ -42,7 +42,7 @@ pub fn cause_among<'d>(
 fn fitting_the_failure<'d>(
     departures: &'d [Departure],
     until: Option<f64>,
-    trace: &Trace,
+    trace: &AnnotatedTrace,
     run: &Run,
 ) -> Option<&'d Departure> {
     let cause = run.failure_cause();
@@ -133,8 +133,34 @@ impl<'d> Case<'_, 'd> {
         origin(&fitting[..=fitting.iter().rposition(|it| is_in_scope(it))?])
     }
 
-    /// A panic follows from a departure if that has left an index outside the log.
     fn of_panic(&self, thread: &str) -> Option<&'d Departure> {
+        self.of_assertion(thread).or_else(|| self.of_index_outside_log(thread))
+    }
+
+    /// An assertion is about the step in which it fails, or about the one that has just ended.
+    fn of_assertion(&self, thread: &str) -> Option<&'d Departure> {
+        let is_checked = |it: &Departure| it.is_cut_short || self.has_just_ended(it, thread);
+        let last = self.departures.iter().rposition(is_checked)?;
+        let chain = self.departures[..=last].iter();
+        let chain =
+            chain.filter(|it| it.last_state.is_some() && (it.is_unsafe() || it.is_cut_short));
+        origin(&chain.collect::<Vec<_>>())
+    }
+
+    /// Whether this thread has made an unsafe step, after which its server has begun no other.
+    fn has_just_ended(&self, departure: &Departure, thread: &str) -> bool {
+        let Some((step, ..)) = &departure.step else { return false };
+        let mut steps = self.trace.states.iter().filter_map(|record| match record {
+            Record::Step(step) | Record::Unfinished(step) => Some(step),
+            _ => None,
+        });
+        departure.is_unsafe()
+            && step.thread == thread
+            && steps.rfind(|last| last.server.server == departure.server) == Some(step)
+    }
+
+    /// A panic follows from a departure if that has left an index outside the log.
+    fn of_index_outside_log(&self, thread: &str) -> Option<&'d Departure> {
         let server = self.trace.header.server_called(thread.split_once('/')?.0)?;
         let fits = |it: &&Departure| {
             let Some(end) = it.last_state.as_ref().filter(|_| it.server == server) else {
