@@ -7,7 +7,7 @@ use course::{CauseId, CauseKind, Run, sorted};
 use std::path::Path;
 use step_rules::{Departure, Judgement};
 use trace::file::AnnotatedTrace;
-use trace::states::{Record, Variable, ViewProblem};
+use trace::states::{Record, Step, Variable, ViewProblem};
 use trace::{Event, EventKind, Role};
 use words::Words;
 
@@ -97,17 +97,26 @@ fn of_departures(
     findings
 }
 
-/// If a server's thread has panicked in the middle of a step, returns the state before that step,
-/// and what the step had changed by then.
-fn panic_in_step(thread: &str, trace: &AnnotatedTrace, sources: &Path) -> Option<Finding> {
-    let records = &trace.states;
-    let (name, _) = thread.split_once('/')?;
-    let step = records.iter().rev().map_while(|record| match record {
+/// Returns the steps in the middle of which the run has ended.
+fn unfinished_steps(trace: &AnnotatedTrace) -> Vec<&Step> {
+    let steps = trace.states.iter().rev().map_while(|record| match record {
         Record::Unfinished(step) => Some(Some(step)),
         Record::End { is_early: false, .. } => Some(None),
         _ => None,
     });
-    let step = step.flatten().find(|step| trace.header.server_name(step.server.server) == name)?;
+    steps.flatten().collect()
+}
+
+/// If a server's thread has panicked in the middle of a step, returns the state before that step,
+/// and what the step had changed by then.
+fn panic_in_step(thread: &str, trace: &AnnotatedTrace, sources: &Path) -> Option<Finding> {
+    let records = &trace.states;
+    let name_of = |step: &Step| trace.header.server_name(step.server.server);
+    let has_panicked = |step: &&Step| {
+        step.state.is_some()
+            || thread.split_once('/').is_some_and(|(name, _)| name == name_of(step))
+    };
+    let step = unfinished_steps(trace).into_iter().find(has_panicked)?;
     let state = records.iter().rev().find_map(|record| match record {
         Record::Step(earlier) if earlier.server == step.server => earlier.state.as_ref(),
         Record::First { server, state, .. } if *server == step.server => Some(state),
@@ -116,7 +125,7 @@ fn panic_in_step(thread: &str, trace: &AnnotatedTrace, sources: &Path) -> Option
     let mut groups = trace.header.all_groups().into_iter().map(|(_, numbers)| numbers);
     let group = groups.find(|numbers| numbers.contains(&step.server.server))?;
     let words = Words::new(&trace.header, group.start);
-    let seen = sentence!("panic-in-step", server = name, state = words.state(state));
+    let seen = sentence!("panic-in-step", server = name_of(step), state = words.state(state));
     let mut finding = Finding::new(Kind::Clue, "panic-in-step", seen);
     let event = trace.events.iter().find(|event| Some(event.number) == step.handles);
     if let Some(message) = event.and_then(|event| words.message(event)) {

@@ -143,7 +143,7 @@ fn a_panic_in_a_legal_step_shows_its_changes_without_blame() {
 fn an_assertion_after_a_step_is_tied_only_to_the_last_step_of_its_thread() {
     let is_blamed = |steps: &str, thread: &str| {
         let trace = trace_text::trace(steps).into();
-        let findings = findings_in_thread(trace, CauseId::Panic, None, thread);
+        let findings = findings_in_thread(trace, CauseId::Panic, None, thread, None);
         findings.iter().any(|finding| finding.kind == Kind::Wrong)
     };
     let wrong = "-- S0 term=1 vote=0 candidate\n-- S0 leader";
@@ -153,8 +153,24 @@ fn an_assertion_after_a_step_is_tied_only_to_the_last_step_of_its_thread() {
     assert!(!is_blamed("-- S0 term=1 vote=0 candidate", "thread"));
 }
 
+#[test]
+fn only_an_invariant_is_tied_to_a_wrong_value_that_its_server_still_has() {
+    let is_blamed = |then: &str, thread: &str, place: &str| {
+        let steps = format!("-- S0 term=1 vote=0 candidate\n-- S0 leader\n{then}\n-- S0 panics");
+        let trace = trace_text::trace(&steps).into();
+        let findings = findings_in_thread(trace, CauseId::Panic, None, thread, Some(place));
+        findings.iter().any(|finding| finding.kind == Kind::Wrong)
+    };
+    let invariant = "raft/src/invariants.rs:9";
+    assert!(is_blamed("-- wait", "S0/ticker", invariant));
+    assert!(is_blamed("-- wait", "test", invariant));
+    assert!(!is_blamed("-- wait", "S1/ticker", invariant));
+    assert!(!is_blamed("-- wait", "S0/ticker", "raft/src/log.rs:9"));
+    assert!(!is_blamed("-- S0 follower", "S0/ticker", invariant));
+}
+
 fn findings_with(trace: AnnotatedTrace, id: CauseId, disorder: Option<Disorder>) -> Vec<Finding> {
-    findings_in_thread(trace, id, disorder, "S0/ticker")
+    findings_in_thread(trace, id, disorder, "S0/ticker", None)
 }
 
 /// Returns the findings of a run that fails after these events. A broken rule names the last one.
@@ -163,6 +179,7 @@ fn findings_in_thread(
     id: CauseId,
     disorder: Option<Disorder>,
     thread: &str,
+    place: Option<&str>,
 ) -> Vec<Finding> {
     let kind = match id {
         CauseId::Panic => CauseKind::Panic,
@@ -179,7 +196,7 @@ fn findings_in_thread(
         disorders.extend(disorder);
     }
     let failed_at = Some(FailedAt { thread: thread.into(), ..FailedAt::default() });
-    let cause = Some(Cause::new(kind, id, ""));
+    let cause = Some(Cause { place: place.map(String::from), ..Cause::new(kind, id, "") });
     let run = Run { verdict: RunVerdict::Fail, cause, failed_at, ..Run::default() };
     find(&Evidence { run: &run, trace: Some(&trace), folder: None, sources: "".as_ref() })
 }

@@ -2,8 +2,10 @@
 //! harmless habits, so the first departure is often another matter. In doubt, there is none.
 
 use super::harm::{self, Harm, NO_LEADER, STALL, Scope, UNREST};
-use super::{restart, senders};
+use super::{restart, senders, unfinished_steps};
+use crate::Place;
 use course::{CauseId, CauseKind, Run, SortedSet};
+use std::path::Path;
 use std::time::Duration;
 use step_rules::{Blame, Departure};
 use trace::file::AnnotatedTrace;
@@ -15,6 +17,9 @@ const LAST_PERIOD: Duration = Duration::from_secs(2);
 
 /// A value that has been stuck for fewer seconds has not made a test give up.
 const MIN_SECONDS_STUCK: f64 = 0.5;
+
+/// The guided handout checks the whole state in this file. A panic elsewhere may have any cause.
+const INVARIANTS_FILE: &str = "raft/src/invariants.rs";
 
 /// A failure, and the departures of its run.
 struct Case<'c, 'd> {
@@ -65,7 +70,7 @@ fn fitting_the_failure<'d>(
         return faults.iter().find_map(|id| departures.iter().rfind(|it| it.fault.id == *id));
     }
     match cause.kind {
-        CauseKind::Panic => case.of_panic(&run.failed_at.as_ref()?.thread),
+        CauseKind::Panic => case.of_panic(&run.failed_at.as_ref()?.thread, cause.place.as_deref()),
         CauseKind::Check if cause.suspects.is_empty() => case.of_standstill(id),
         _ => None,
     }
@@ -133,8 +138,29 @@ impl<'d> Case<'_, 'd> {
         origin(&fitting[..=fitting.iter().rposition(|it| is_in_scope(it))?])
     }
 
-    fn of_panic(&self, thread: &str) -> Option<&'d Departure> {
-        self.of_assertion(thread).or_else(|| self.of_index_outside_log(thread))
+    fn of_panic(&self, thread: &str, place: Option<&str>) -> Option<&'d Departure> {
+        let is_invariant = place
+            .and_then(Place::parse)
+            .is_some_and(|it| Path::new(&it.file) == Path::new(INVARIANTS_FILE));
+        self.of_assertion(thread)
+            .or_else(|| self.of_index_outside_log(thread))
+            .or_else(|| self.of_lasting_value(thread).filter(|_| is_invariant))
+    }
+
+    /// Returns an earlier departure whose unsafe value was still there when its server panicked.
+    fn of_lasting_value(&self, thread: &str) -> Option<&'d Departure> {
+        let server = match (thread.split_once('/'), &unfinished_steps(self.trace)[..]) {
+            (Some((name, _)), _) => self.trace.header.server_called(name)?,
+            // The test has called the server.
+            (None, [only]) => only.server.server,
+            (None, _) => return None,
+        };
+        let lasts = |it: &&Departure| {
+            it.server == server
+                && Harm::of(&it.fault).is_some_and(|harm| harm != Harm::Unsaved)
+                && it.last_state.as_ref().is_some_and(|end| is_in_place(it, end))
+        };
+        origin(&self.departures.iter().filter(lasts).collect::<Vec<_>>())
     }
 
     /// An assertion is about the step in which it fails, or about the one that has just ended.
