@@ -17,7 +17,7 @@ mod plan;
 mod rates;
 mod reach;
 mod record;
-mod run;
+pub mod run;
 #[cfg(test)]
 mod sample;
 mod schedules;

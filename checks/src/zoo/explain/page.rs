@@ -91,6 +91,7 @@ fn table<T: Copy>(
 
 pub fn page(rows: &[Row]) -> String {
     let mut text = heading_of_page("The explanations", "zoo-explain", "measure-the-explanations");
+    text += "\nThe solution's own assertions were on, as in a guided workspace.\n";
     text += &format!("\n## In short\n\n{}", summary(rows));
 
     let missed = rows.iter().filter(|row| row.score.is_none());
