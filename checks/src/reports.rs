@@ -2,7 +2,8 @@
 //!
 //! A file in `checks/reports` is a header, an empty line, and the output of one command.
 //! `Bug` names a bug of the zoo. Without it, the command runs on the reference. `Edition` is for
-//! a part that the default edition lacks. The bug is then one of that edition's own.
+//! a part that the default edition lacks. The bug is then one of that edition's own. The
+//! solution's assertions are on, as in a guided workspace.
 //!
 //! ```text
 //! Bug: votes-twice

@@ -4,6 +4,7 @@ use super::learners::patched;
 use super::{CheckRun, trees};
 use crate::places;
 use crate::problem::Problem;
+use crate::zoo::run::tree_with_assertions;
 use checks::reports::excerpt::{begins_entry, has_label};
 use checks::reports::{self, REWRITE, StoredReport};
 use checks::tree::{read_text, replace_file, root, sources};
@@ -83,7 +84,8 @@ fn patches<'z>(zoo: &'z Zoo, report: &StoredReport) -> Result<Vec<&'z Patch>, St
 }
 
 fn plant_in_handout(patches: &[&Patch], planter: &Planter) -> Result<WorkTree, String> {
-    planter.make(&without_counter(planter.tree(patches)?, planter.sources(patches)?))
+    let tree = tree_with_assertions(planter, patches)?;
+    planter.make(&without_counter(tree, planter.sources(patches)?))
 }
 
 /// A planter knows only the edition of this process, but a copy of this tree runs any edition.
@@ -131,8 +133,11 @@ fn required_label(report: &StoredReport, printed: &str) -> &'static str {
     if has_label(&report.arguments, "log") {
         return "seconds";
     }
-    let has_warning = printed.lines().any(|line| has_label(line, "warning"));
-    if report.bug.is_some() && !has_warning { "FAIL" } else { "PASS" }
+    let has = |label| printed.lines().any(|line| has_label(line, label));
+    if report.bug.is_none() || has("warning") {
+        return "PASS";
+    }
+    if has("PANIC") { "PANIC" } else { "FAIL" }
 }
 
 /// Replaces the sources of a planted tree with ones that do not count the bug's firings. The runner

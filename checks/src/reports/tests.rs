@@ -86,3 +86,14 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn a_failed_assertion_keeps_its_message_and_gets_the_wrong_step() {
+    let stored = read_all().expect("the stored reports can be read");
+    for name in ["broken-rule", "own-assertion"] {
+        let report = stored.iter().find(|report| report.name == name).expect("a stored report");
+        for row in ["what     panicked at raft/src/invariants.rs", "wrong", "changed", "look at"] {
+            assert!(report.output.contains(&format!("\n  {row}")), "{name} lacks {row}");
+        }
+    }
+}
