@@ -134,7 +134,7 @@ fn required_label(report: &StoredReport, printed: &str) -> &'static str {
         return "seconds";
     }
     let has = |label| printed.lines().any(|line| has_label(line, label));
-    if report.bug.is_none() || has("warning") {
+    if report.bug.is_none() || has("warning") || has("advice") {
         return "PASS";
     }
     if has("PANIC") { "PANIC" } else { "FAIL" }
