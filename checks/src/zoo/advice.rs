@@ -30,11 +30,11 @@ fn measure_bugs(runner: &ZooRunner, names: &[String]) -> Result<String, Problem>
     let mut specimens = runner.chosen(Kind::Bug, names)?;
     specimens.retain(|bug| bug.patch.number % 2 == 1 || names.contains(&bug.patch.name));
     // Cargo has less to do if the bugs of one part and one base follow each other.
-    specimens.sort_by_key(|bug| (&bug.patch.part, bug.base));
+    specimens.sort_by_key(|bug| (&graded_part(runner, bug).name, bug.base));
     for of_lab in specimens.chunk_by(|one, next| one.patch.lab == next.patch.lab) {
         let mut results = Vec::new();
         for bug in of_lab {
-            let part = runner.course.parts_named(&bug.patch.part)[0];
+            let part = graded_part(runner, bug);
             let result = TestedPart::run(&runner.plant(bug)?, edition(), part, &SETTINGS);
             let result = result.map_err(|problem| problem.at(&bug.patch.name))?;
             println!("{} {bug}: {result}", part.name);
@@ -43,6 +43,12 @@ fn measure_bugs(runner: &ZooRunner, names: &[String]) -> Result<String, Problem>
         println!("Lab {}: {}", of_lab[0].patch.lab, summary(&results));
     }
     Ok(format!("{} planted trees measured", specimens.len()))
+}
+
+/// Some bugs name a part beyond the course, which `make test` does not grade.
+fn graded_part<'z>(runner: &ZooRunner<'z>, bug: &Specimen) -> &'z Part {
+    let named = runner.course.parts_named(&bug.patch.part)[0];
+    runner.course.parts_named(named.in_course())[0]
 }
 
 fn summary(results: &[TestedPart]) -> String {
