@@ -8,6 +8,7 @@ use crate::problem::Problem;
 use crate::tested_part::TestedPart;
 use course::{Part, edition};
 use staff::zoo::patch::Kind;
+use std::collections::BTreeSet;
 
 const SETTINGS: [&str; 1] = ["REPORTS=0"];
 
@@ -66,6 +67,7 @@ fn summary(results: &[TestedPart]) -> String {
 fn check_variations(runner: &ZooRunner, names: &[String]) -> Result<String, Problem> {
     let variations = runner.chosen(Kind::Correct, names)?;
     let mut accused = Vec::new();
+    let mut departing = BTreeSet::new();
     for variation in &variations {
         let name = &variation.patch.name;
         let work_tree = runner.plant(variation)?;
@@ -76,11 +78,17 @@ fn check_variations(runner: &ZooRunner, names: &[String]) -> Result<String, Prob
             println!("{row}");
             if result.replay().is_some() || result.has_failed_step() && !departs_from_a_step(name) {
                 accused.push(row);
+            } else if result.has_failed_step() {
+                departing.insert(name);
             }
         }
     }
     Problem::of(&accused)?;
-    Ok(format!("no false advice on {} correct variations", variations.len()))
+    for name in &departing {
+        println!("{name} gets advice, because it departs from a step's task on purpose");
+    }
+    let all = variations.len();
+    Ok(format!("no advice on {} of {all} correct variations", all - departing.len()))
 }
 
 /// Returns the parts that a variation must pass, and whose own crate it changes.

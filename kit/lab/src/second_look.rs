@@ -70,7 +70,7 @@ fn advise(
 ) -> Result<Look, Skipped> {
     let target = Cargo::new(&Interrupt::default()).target_directory()?;
     if let Some(look) = Look::read(&target, part).filter(|look| look.inputs == inputs) {
-        if look.has_findings() {
+        if look.has_findings() || look.is_incomplete {
             print(&advice::of(part, &look));
         }
         return Ok(look);

@@ -6,7 +6,7 @@
 
 mod failed_step;
 
-pub use failed_step::{FailedStep, TestedSteps, test_steps};
+pub use failed_step::{TestedSteps, test_steps};
 
 use crate::progress::{Last, Progress};
 use crate::run::unit_tests::UnitFailure;

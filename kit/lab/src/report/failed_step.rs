@@ -1,18 +1,18 @@
 //! The rows about a failed step test, in a report and in the advice after a pass.
 
 use super::failure::Lines;
-use crate::steps::FailedStep;
+use crate::run::unit_tests::FailedStep;
 use course::{MAKE, edition};
 
 /// The most lines of the test's message that are shown.
 const MESSAGE_LINES: usize = 4;
 
-/// Names the step, and the code that the learner has written for it.
+/// Names the step. It names no function, because the test also calls the code of other steps.
 pub fn heading(step: &FailedStep, width: usize) -> Lines {
-    let FailedStep { part, number, places, .. } = step;
-    let mut text = format!("a unit test of {part}, step {number} fails");
-    if !places.is_empty() {
-        text += &format!("; check {}, then the other code that it runs", places.join(", "));
+    let FailedStep { part, number, title, later, .. } = step;
+    let mut text = format!("a unit test of {part}, step {number} fails ({title})");
+    if let Some(later) = later {
+        text += &format!(", and so does one of {}, step {}", later.part, later.number);
     }
     let mut lines = Lines::new(width);
     lines.add("step", &text);
@@ -32,11 +32,13 @@ pub fn in_full(step: &FailedStep, width: usize) -> Lines {
     let FailedStep { part, number, failure, .. } = step;
     let mut lines = heading(step, width);
     lines.command("test", failure.test.rsplit("::").next().unwrap_or_default());
-    for (position, line) in failure.output.lines().take(MESSAGE_LINES).enumerate() {
+    let message = failure.output.lines().filter(|line| !line.trim().is_empty());
+    for (position, line) in message.take(MESSAGE_LINES).enumerate() {
         lines.add(if position == 0 { "what" } else { "" }, line);
     }
     lines.command("again", &command(step));
     let setting = edition().setting();
     lines.command("hint", &format!("{MAKE} hint TEST={part} STEP={number}{setting}"));
+    lines.add("note", "if your design differs on purpose, change or delete this test");
     lines
 }

@@ -12,8 +12,8 @@ use crate::run::profile::is_appeal;
 use crate::run::reproduce::{
     command_to_reproduce, command_to_shrink, command_to_simulate, is_replayed,
 };
+use crate::run::unit_tests::FailedStep;
 use crate::select::SelectedTest;
-use crate::steps::FailedStep;
 use crate::text::{after, counted, short, typed};
 use conclusion::{Conclusion, Need};
 use course::{LabKind, MAKE, Part, Run, RunRecord, SeedSearch, Statement, seed_with_version};

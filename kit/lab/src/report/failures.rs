@@ -7,8 +7,8 @@ use crate::report::failure::{Failure, Lines};
 use crate::report::one_run::observation;
 use crate::report::screen::Screen;
 use crate::run::results::{Results, TestResults, group_by_cause};
+use crate::run::unit_tests::FailedStep;
 use crate::select::SelectedTest;
-use crate::steps::FailedStep;
 use crate::text::counted;
 use course::Run;
 

@@ -13,6 +13,8 @@ pub struct Build {
     pub profile: Profile,
     /// Otherwise, Cargo itself says when it downloads, or waits for a lock.
     pub is_quiet: bool,
+    /// Whether the user has already been told that Cargo compiles.
+    pub is_silent: bool,
     pub crates: CrateCount,
 }
 
@@ -53,6 +55,7 @@ impl Build {
 
     fn reason(&self, wait: Wait) -> Option<&'static str> {
         match wait {
+            Wait::Compiler if self.is_silent => None,
             Wait::Compiler => {
                 Some("Cargo is compiling. This happens only once for code that you do not edit.")
             }

@@ -36,6 +36,17 @@ pub struct UnitFailure {
     pub printed: Vec<String>,
 }
 
+/// A step of the guide whose unit test fails.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct FailedStep {
+    pub part: String,
+    pub number: usize,
+    pub title: String,
+    pub failure: UnitFailure,
+    /// If this step belongs to an earlier part: the first failed step of the tested part.
+    pub later: Option<Box<FailedStep>>,
+}
+
 pub struct UnitTests<'i> {
     package: String,
     program: Executable,

@@ -5,7 +5,7 @@ use super::search::Skipped;
 use crate::report::failure::Lines;
 use crate::report::{failed_step, terminal};
 use crate::text::{counted, printable, printable_up_to, with_short_numbers, wrapped};
-use course::Part;
+use course::{MAKE, Part};
 
 /// Scripts search the output for these words, and a solution's own message may contain them.
 const VERDICTS: [&str; 5] = ["FAILED", "FAIL", "PASSED", "PASS", "Passed"];
@@ -34,13 +34,15 @@ pub fn of(part: &Part, look: &Look) -> String {
 
 pub fn skipped(part: &Part, why: &Skipped) -> String {
     let reason = match why {
-        Skipped::Interrupted => "it was interrupted",
+        Skipped::Interrupted => "you interrupted it",
         Skipped::Edited => "the code has changed since the tests began",
         Skipped::OtherTests => "another command is running tests",
-        Skipped::Error(message) => &printable(message),
+        Skipped::Error(message) => &format!("of an error: {}", printable(message)),
     };
-    let text = format!("the second look at {} is left for the next run: {reason}", part.name);
-    without_verdicts(paragraph("look    ", &text))
+    let text = format!("skipped the second look at {}, because {reason}", part.name);
+    // The terminal has echoed Ctrl-C at the start of this line.
+    let gap = if matches!(why, Skipped::Interrupted) { "\n" } else { "" };
+    gap.to_owned() + &without_verdicts(paragraph("extra   ", &text))
 }
 
 fn without_findings(part: &Part, look: &Look) -> String {
@@ -56,15 +58,23 @@ fn without_findings(part: &Part, look: &Look) -> String {
         }
     }
     let name = &part.name;
-    let mut text = if tried.is_empty() {
-        format!("a second look at {name} checked nothing more")
+    let mut text = if look.is_incomplete {
+        format!(
+            "the second look at {name} is incomplete, because some runs took too long or had no \
+             clear result; {MAKE} finish-{name} runs them all"
+        )
+    } else if tried.is_empty() {
+        format!("a second look at {name} had no checks to run")
     } else {
-        format!("a second look at {name} found nothing ({})", tried.join(", "))
+        format!("a second look at {name} found no problems ({})", tried.join(", "))
     };
-    if look.is_incomplete {
-        text += ", but some runs took too long or had no clear result";
+    if look.is_of_reference {
+        text += "; in a clone, its other checks run only on uncommitted edits";
     }
-    paragraph("look    ", &text)
+    if look.steps.are_not_built {
+        text += "; the step tests could not be built";
+    }
+    paragraph("extra   ", &text)
 }
 
 fn describe_run(run: &FailedRun, width: usize) -> Lines {

@@ -12,6 +12,8 @@ use std::path::{Path, PathBuf};
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct Look {
     pub inputs: String,
+    /// Whether only the checks that need no compiler have run.
+    pub is_of_reference: bool,
     pub steps: TestedSteps,
     /// How many scenarios of the hunt have passed.
     pub scenarios: usize,

@@ -58,7 +58,7 @@ pub fn search(
         return Err(Skipped::OtherTests);
     }
     let interrupt = &Interrupt::watch().map_err(CommandError::from)?;
-    eprintln!("Taking a second look at {}. Ctrl-C skips it, and ADVICE=0 turns it off.", part.name);
+    eprintln!("Taking a second look at {}. Ctrl-C or the argument ADVICE=0 skips it.", part.name);
     thread::scope(|scope| {
         let (sender, receiver) = channel();
         scope.spawn(move || sender.send(run_checks(course, part, common, interrupt)).is_ok());
@@ -85,10 +85,10 @@ fn run_checks(
     common: &TestArguments,
     interrupt: &Interrupt,
 ) -> Result<Look, CommandError> {
-    let mut look = Look::default();
     let cargo = Cargo::new(interrupt).silent();
     // A newcomer's first command tests our own solution, which is not worth a longer build.
     let may_compile = !is_unedited_reference(part);
+    let mut look = Look { is_of_reference: !may_compile, ..Look::default() };
     if may_compile {
         look.steps = test_steps(part.student_crate(), part, interrupt, &cargo.open_artifacts()?);
     }

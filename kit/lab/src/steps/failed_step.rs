@@ -1,26 +1,19 @@
 //! Finds the earliest step whose unit test fails, for commands that have run graded tests.
 
 use super::{test_prefix, with_tasks};
+use crate::guide::{Page, title_of_step};
 use crate::run::artifacts::Artifacts;
 use crate::run::interrupt::Interrupt;
-use crate::run::unit_tests::{UnitFailure, UnitTests};
+use crate::run::unit_tests::{FailedStep, UnitFailure, UnitTests};
 use crate::select::parts_of;
-use crate::tasks::open;
+use crate::tasks::{Task, open};
 use course::{Part, edition, root};
 use serde::{Deserialize, Serialize};
-
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub struct FailedStep {
-    pub part: String,
-    pub number: usize,
-    /// The functions, types or files with the step's tasks.
-    pub places: Vec<String>,
-    pub failure: UnitFailure,
-}
 
 /// The result of the step tests of one crate.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct TestedSteps {
+    pub are_not_built: bool,
     pub passed: usize,
     pub failed: Option<FailedStep>,
 }
@@ -41,30 +34,45 @@ pub fn test_steps(
     if parts.is_empty() {
         return tested;
     }
-    let Ok(tests) = UnitTests::build_silently(package, interrupt, artifacts) else { return tested };
+    let Ok(tests) = UnitTests::build_silently(package, interrupt, artifacts) else {
+        return TestedSteps { are_not_built: true, ..tested };
+    };
     let open = open(root());
+    for part in parts {
+        match &mut tested.failed {
+            None => tested.failed = first_failure(part, &tests, &open, &mut tested.passed),
+            // The earlier failure may be an old one, which has nothing to do with this part.
+            Some(earliest) if part.name == last.name => {
+                earliest.later =
+                    first_failure(part, &tests, &open, &mut tested.passed).map(Box::new);
+            }
+            Some(_) => {}
+        }
+    }
+    // A test that was stopped looks like one that has failed.
+    if interrupt.signal().is_some() { TestedSteps::default() } else { tested }
+}
+
+fn first_failure(
+    part: &Part,
+    tests: &UnitTests,
+    open: &[Task],
+    passed: &mut usize,
+) -> Option<FailedStep> {
     let counts = |failure: &UnitFailure| {
         failure.applies() && !open.iter().any(|task| failure.has_reached(task))
     };
-    for part in parts {
-        let (steps, _) = with_tasks(part, &open);
-        for step in steps.into_iter().filter(|step| step.tasks.is_empty()) {
-            let results = tests.run(&test_prefix(edition().name_in_files(part), step.row.number));
-            // A test that was stopped looks like one that has failed.
-            if interrupt.signal().is_some() {
-                return tested;
-            }
-            tested.passed += results.iter().filter(|result| result.is_none()).count();
-            if let Some(failure) = results.into_iter().flatten().find(counts) {
-                tested.failed = Some(FailedStep {
-                    part: part.name.clone(),
-                    number: step.row.number,
-                    places: step.row.tasks,
-                    failure,
-                });
-                return tested;
-            }
-        }
-    }
-    tested
+    let (steps, _) = with_tasks(part, open);
+    steps.iter().filter(|step| step.tasks.is_empty()).find_map(|step| {
+        let results = tests.run(&test_prefix(edition().name_in_files(part), step.row.number));
+        *passed += results.iter().filter(|result| result.is_none()).count();
+        let failure = results.into_iter().flatten().find(counts)?;
+        Some(FailedStep {
+            part: part.name.clone(),
+            number: step.row.number,
+            title: title_of_step(Page::of(part).as_ref(), &step.row),
+            failure,
+            later: None,
+        })
+    })
 }
