@@ -128,7 +128,7 @@ fn snapshot_keeps_the_tail(cluster: Cluster) -> Figures {
         cluster.fix_links();
         cluster.connect(leader);
     }
-    // An election would rescue a follower that its leader has abandoned, so the last round has none.
+    // An election would rescue a follower that its leader has dropped, so the last round has none.
     compact_while_replies_are_lost(&cluster);
     finish(cluster)
 }
