@@ -4,7 +4,7 @@ use super::{Directory, FIGURES, seeds_of, simulate_as};
 use course::{RunVerdict, TestRequest, Views};
 use harness::{Events, Figures};
 use labrpc::view::{self, View};
-use labrt::channel::unbounded;
+use labrt::channel::{Select, bounded, unbounded};
 use labrt::sync::atomic::{AtomicU64, Ordering::SeqCst};
 use labrt::sync::{Mutex, RwLock};
 use labrt::thread;
@@ -135,6 +135,29 @@ fn an_owner_that_takes_two_messages_between_views_makes_a_mixed_step() {
         records.iter().map(is_mixed).collect::<Vec<bool>>(),
         [false, false, false, true, false]
     );
+}
+
+#[test]
+fn a_message_from_a_select_counts_once() {
+    let records = records(|| {
+        let events = begin();
+        let show = |current_term| view::show(|| View { current_term, ..View::default() });
+        show(0);
+        // The second view makes this thread the owner.
+        show(0);
+        for (term, capacity) in [(1, 0), (2, 1)] {
+            let (sender, receiver) = bounded(capacity);
+            thread::spawn(move || sender.send(term).unwrap());
+            thread::sleep(Duration::from_secs(1));
+            let mut select = Select::new();
+            select.recv(&receiver);
+            show(select.select().recv(&receiver).unwrap());
+        }
+        events.end().expect("no fact is missing");
+        FIGURES
+    });
+    assert_eq!(values(&records), [[1, 0, 0], [2, 0, 0]]);
+    assert!(!records.iter().any(|record| matches!(record, Record::Step(step) if step.is_mixed)));
 }
 
 #[test]

@@ -38,6 +38,8 @@ struct ChannelState<T> {
     /// Messages reserved for one receiver, which was woken for the message or has selected it.
     /// `None` if the message is only promised so far.
     reserved_messages: Vec<(WaitToken, Option<T>)>,
+    /// The selects that have taken their reserved message themselves, which the watcher has seen.
+    seen_claims: Vec<WaitToken>,
     /// Messages whose receiver has selected them, but then given up. They are dropped with the last
     /// receiver, because the thread that gave up may not be the one that they are bound to.
     abandoned_messages: Vec<T>,
@@ -66,6 +68,7 @@ impl<T> Channel<T> {
             messages: Messages::new(),
             offered_messages: VecDeque::new(),
             reserved_messages: Vec::new(),
+            seen_claims: Vec::new(),
             abandoned_messages: Vec::new(),
             woken_selects: Vec::new(),
             reserved_room: 0,

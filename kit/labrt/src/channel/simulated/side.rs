@@ -53,7 +53,11 @@ impl<T> SelectSide for SimReceiver<T> {
     fn claim(&self, sim: Sim, select: WaitToken) -> WaitToken {
         if !self.was_woken_by_partner(select) {
             match self.take(sim) {
-                Ok(message) => self.0.state.lock().reserved_messages.push((select, Some(message))),
+                Ok(message) => {
+                    let mut state = self.0.state.lock();
+                    state.reserved_messages.push((select, Some(message)));
+                    state.seen_claims.push(select);
+                }
                 Err(TryRecvError::Empty) => drop(self.0.wake_sending_select(sim)),
                 Err(TryRecvError::Disconnected) => {}
             }
@@ -66,6 +70,7 @@ impl<T> SelectSide for SimReceiver<T> {
         let at = state.reserved_messages.iter().position(|(token, _)| *token == claim);
         let message = at.and_then(|at| state.reserved_messages.swap_remove(at).1);
         state.abandoned_messages.extend(message);
+        state.seen_claims.retain(|seen| *seen != claim);
     }
 
     fn wait_key(&self) -> WaitKey {
@@ -92,7 +97,20 @@ impl<T> SimReceiver<T> {
         sim: Sim,
         claim: WaitToken,
     ) -> Result<T, TryRecvError> {
-        self.0.take_reserved_message(sim, claim).map_or_else(|| self.try_recv(), Ok)
+        let message =
+            self.take_seen_message(claim).or_else(|| self.0.take_reserved_message(sim, claim));
+        message.map_or_else(|| self.try_recv(), Ok)
+    }
+
+    /// Does not tell the watcher, which would count the message twice.
+    fn take_seen_message(&self, claim: WaitToken) -> Option<T> {
+        let mut state = self.0.state.lock();
+        let seen = state.seen_claims.iter().position(|seen| *seen == claim)?;
+        state.seen_claims.swap_remove(seen);
+        let at = state.reserved_messages.iter().position(|(token, _)| *token == claim)?;
+        let message = state.reserved_messages[at].1.take()?;
+        state.reserved_messages.swap_remove(at);
+        Some(message)
     }
 }
 
