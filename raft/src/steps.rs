@@ -22,6 +22,17 @@ use crate::types::{Index, ServerId, Term};
 /// Longer than any election timeout that passes the graded tests.
 const LONG: Duration = Duration::from_secs(60);
 
+/// Lets these tests compile if you have written your own threads, without `Raft::run_rule`. Rust
+/// prefers a type's own function. This one does not run the rule.
+#[allow(dead_code, reason = "the given threads have their own `run_rule`")]
+trait WithoutRunRule {
+    fn run_rule<T: Default>(&self, _: impl FnOnce(&mut State, Instant) -> T) -> T {
+        T::default()
+    }
+}
+
+impl WithoutRunRule for crate::Raft {}
+
 /// Returns server `me` of three, a follower in `term` with an empty log.
 fn follower(me: usize, term: u64) -> State {
     let mut state = State::new(ServerId(me), 3, Instant::now());

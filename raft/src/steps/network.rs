@@ -68,6 +68,15 @@ pub(super) fn start_among_mocks(network: &Network, vote: bool) -> (Raft, Reports
     (start_server(network, 0, 3, Arc::default()).0, reports)
 }
 
+/// Sends S0 of three a heartbeat from S1 as the leader of `term`, and waits for the reply.
+pub(super) fn send_heartbeat(network: &Network, term: u64) {
+    let mut leader = win_election(follower(1, term - 1));
+    let heartbeat = await_message(&mut leader, ServerId(0), &mut Instant::now());
+    let request = append_entries_in(&heartbeat).expect("a new leader sends a heartbeat");
+    let reply = ends(network, 1, 3)[0].call(&request);
+    assert!(reply.is_some(), "expected a reply to a heartbeat");
+}
+
 /// Returns the mocks that receive this request within the time of two elections.
 pub(super) fn receivers(reports: &Reports, request: &str) -> BTreeSet<usize> {
     let deadline = Instant::now() + ELECTION * 2;
@@ -107,7 +116,8 @@ pub(super) fn skip_if_a_thread_commits() {
         let index = start_command(&[&servers[0].0, &servers[1].0], "new");
         thread::sleep(ELECTION);
         let commits = |raft: &Raft| raft.run_rule(|state, _| state.commit_index) >= index;
-        let is_committed = servers.iter().all(|(raft, _)| commits(raft));
+        let is_committed =
+            servers.iter().all(|(raft, applied)| commits(raft) || applied.try_recv().is_ok());
         assert!(!is_committed, "does not apply to this design: a commit needs another thread");
     });
 }

@@ -6,7 +6,7 @@ use std::thread;
 
 use labrpc::{Network, Simulation};
 
-use super::network::{ELECTION, receivers, start_among_mocks, start_server};
+use super::network::{ELECTION, receivers, send_heartbeat, start_among_mocks, start_server};
 use super::*;
 use crate::election::TickAction;
 use crate::state::{Role, RoleName};
@@ -116,6 +116,11 @@ fn step_4_the_ticker_wakes_up_when_a_leader_steps_down() {
     Simulation::new().run(0..3, || {
         let network = Network::new();
         let (raft, _applied) = start_server(&network, 0, 1, Arc::default());
+        let has_run_rule = raft.run_rule(|_, _| true);
+        if !has_run_rule {
+            // Step 9 tests the same with messages.
+            return;
+        }
         raft.run_rule(|state, _| crown(state));
         thread::sleep(ELECTION * 2);
         let led = raft.run_rule(|state, now| {
@@ -315,7 +320,8 @@ fn step_9_the_threads_wake_up_when_the_role_changes() {
         let (raft, reports) = start_among_mocks(&network, true);
         let told = receivers(&reports, "AppendEntries");
         assert_eq!(told, [1, 2].into(), "after a win, `wake` must wake each replicator");
-        raft.run_rule(|state, now| state.adopt_later_term(Term(100), now));
+        send_heartbeat(&network, 100);
+        assert!(raft.state().0 >= Term(100), "a leader adopts the later term of a heartbeat");
         thread::sleep(ELECTION * 2);
         assert!(raft.state().0 > Term(100), "when a leader steps down, `wake` the ticker");
     });
