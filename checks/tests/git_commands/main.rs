@@ -6,6 +6,7 @@
 mod bench;
 mod clone;
 mod experiments;
+mod own_threads;
 mod pages;
 mod releases;
 mod shell;
@@ -18,7 +19,7 @@ use std::panic::{self, AssertUnwindSafe};
 #[test]
 fn every_git_command_is_typed_and_loses_no_work() {
     let bench = Bench::new();
-    let cases = [experiments::CASES, releases::CASES, clone::CASES].concat();
+    let cases = [experiments::CASES, own_threads::CASES, releases::CASES, clone::CASES].concat();
     let passes =
         |case: &&fn(&Bench)| panic::catch_unwind(AssertUnwindSafe(|| case(&bench))).is_ok();
     let passed = cases.iter().filter(passes).count();
