@@ -6,12 +6,13 @@ pub use take::take_crate;
 
 use crate::arguments::Place;
 use crate::exit::CommandError;
-use crate::position::{current_part, current_step};
+use crate::position::{current_part, current_step, note_on_own_threads};
 use crate::progress::Progress;
 use crate::report::terminal;
 use crate::steps::check_number;
 use crate::text::wrapped;
 use course::{Answer, Course, MAKE, Part, Piece, Solutions, root};
+use explain::Language;
 use labos::files::with_slashes;
 use restrictions::{Declared, Originals, Scope, Source};
 use restrictions::{imports, items, library, with_lines_at_task};
@@ -49,6 +50,7 @@ pub fn solution(course: &Course, place: &Place) -> Result<String, CommandError> 
              a workspace without BARE=1.",
         );
     }
+    text.extend(note_on_own_threads(part, Language::English).map(comment));
     let lines = text.lines().count();
     if lines > terminal::screen().height {
         text += &format!("// {lines} lines. Scroll up, or use {MAKE} solution | more.\n");

@@ -2,6 +2,7 @@
 
 use super::{hints, paragraph};
 use crate::guide::{Page, strip_markdown, words_of_step};
+use crate::position::note_on_own_threads;
 use crate::solution;
 use course::{MAKE, Part};
 use explain::Language;
@@ -16,6 +17,9 @@ pub fn hint(part: &Part, number: usize, level: u32, language: Language) -> Strin
     let mistakes = mistakes(name, &row.hints, language);
     let step = words_of_step(Some(&page), row);
     let mut text = paragraph(&format!("{name}, {} ", language.choose("step", "步骤")), &step);
+    if let Some(note) = note_on_own_threads(part, language) {
+        text += &paragraph(language.choose("note     ", "备注     "), note);
+    }
     let more = format!("{MAKE} hint TEST={name} STEP={number} LEVEL={}", level + 1);
     let more = format!("\n{more}   {}\n", language.choose("says more", "显示更多"));
     match level {
