@@ -3,7 +3,7 @@
 use super::{line, paragraph};
 use crate::guide::{Page, title_of_step, words_of_step};
 use crate::language::{language_of_user, say};
-use crate::position::{Need, Position, Steps};
+use crate::position::{Need, Position, Steps, note_on_own_threads};
 use crate::run::unit_tests::UnitFailure;
 use crate::steps::{Verdict, judged_by};
 use crate::tasks::Task;
@@ -66,7 +66,10 @@ pub fn describe(steps: &Steps, number: usize) -> String {
     text += &paragraph("", &words_of_step(page, &step.row));
     text += &reading(page, &step.row);
     text + &match &verdicts[number - 1] {
-        Verdict::Fails(failure) => describe_failure(failure),
+        Verdict::Fails(failure) => {
+            let note = note_on_own_threads(part, language_of_user());
+            note.map_or(String::new(), |note| paragraph("note", note)) + &describe_failure(failure)
+        }
         _ => tasks(&step.tasks),
     }
 }
