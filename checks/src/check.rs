@@ -19,6 +19,7 @@ mod learner_tree;
 mod learners;
 mod new_tree;
 mod originals;
+mod own_threads;
 mod packages;
 mod platforms;
 mod processes;

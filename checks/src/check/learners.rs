@@ -6,7 +6,7 @@
 
 use super::learner_tree::{LearnerTree, Stop, parts_of};
 use super::programs::{empty_folder, run};
-use super::{CheckRun, screens};
+use super::{CheckRun, own_threads, screens};
 use crate::problem::Problem;
 use checks::tree::{files_below, read_text, root, write_file};
 use course::{Course, Edition, Part};
@@ -88,8 +88,12 @@ fn check_patches_of(edition: &Edition) -> Result<(), Problem> {
         let sources = solution(&tree.sources, &learner, edition)?;
         own.push((learner, sources));
     }
+    if !edition.is_main() {
+        return Ok(());
+    }
+    own_threads::check_patch(&tree.sources, edition)?;
     // The grader knows only the edition that this program has loaded.
-    if edition.is_main() { check_notices_of_copies(tree, &own) } else { Ok(()) }
+    check_notices_of_copies(tree, &own)
 }
 
 /// The grader must find the answers in each crate, and nothing in a learner's own work.

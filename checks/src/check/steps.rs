@@ -1,11 +1,11 @@
 //! The table of all steps, and the choice of those that a command runs.
 
-use super::second_look;
 use super::{CheckRun, book, experiments, logs_folder, new_tree, real_files, tree_layouts};
 use super::{
     answers, failure_path, learner_loop, learners, systems, test_programs, upgrades, valgrind,
 };
 use super::{compatibility, editions, grading, hunts, layouts, originals, packages, platforms};
+use super::{own_threads, second_look};
 use super::{quiet, records, reference, samples, screens, sources, stand_ins, stored_reports};
 use crate::check_course::tree_names;
 use crate::cli::{Arguments, Command};
@@ -79,6 +79,7 @@ pub const STEPS: &[Step] = &[
     gate("second-look", Handout, 60, second_look::follow_advice),
     gate("learners", Handout, 40, learners::check_patches),
     gate("lessons", Handout, 30, experiments::check_edits),
+    check_all("own-threads", Handout, 240, own_threads::follow_page),
     check_all("variations", Handout, 420, samples::check_variations),
     check_all("bugs", Handout, 160, samples::check_bugs),
     gate("stored-reports", Handout, 230, stored_reports::compare),

@@ -1,0 +1,128 @@
+//! The check `own-threads`, which follows `docs/your-own-threads.md`. A patch replaces the lock
+//! and the threads of a solution in `checks/learners` with an event loop.
+
+use super::CheckRun;
+use super::learner_tree::{LearnerTree, Stop, edition_named, parts_of};
+use super::learners::{after_step, patched};
+use crate::problem::Problem;
+use crate::tested_part::TestedPart;
+use checks::tree::{read_text, root};
+use course::{Edition, Part};
+use handout::solutions::Sources;
+use std::path::Path;
+
+const PATCH_FILE: &str = "checks/learners/own-threads.diff";
+const LEARNER: &str = "second";
+const PAGE: &str = "docs/your-own-threads.md";
+
+struct Bug {
+    file: &'static str,
+    old: &'static str,
+    new: &'static str,
+}
+
+const WRONG_RULE: Bug = Bug {
+    file: "raft/src/replication.rs",
+    old: "request.leader_commit.min(last_new)",
+    new: "last_new",
+};
+
+const NOTHING_APPLIED: Bug =
+    Bug { file: "raft/src/event_loop.rs", old: "self.fetch_for_service();", new: "" };
+
+impl Bug {
+    fn planted_in(&self, solution: &Sources) -> Result<Sources, String> {
+        let mut sources = solution.clone();
+        let text = sources.get_mut(Path::new(self.file)).filter(|text| text.contains(self.old));
+        let text = text.ok_or_else(|| format!("{} lacks `{}`", self.file, self.old))?;
+        *text = text.replacen(self.old, self.new, 1);
+        Ok(sources)
+    }
+}
+
+/// Checks that the patch and the bugs still apply, without compiling anything.
+pub fn check_patch(skeleton: &Sources, edition: &Edition) -> Result<(), Problem> {
+    let solution = with_own_threads(skeleton, edition)?;
+    WRONG_RULE.planted_in(&solution)?;
+    NOTHING_APPLIED.planted_in(&solution)?;
+    Ok(())
+}
+
+pub fn follow_page(_: &CheckRun) -> Result<(), Problem> {
+    let edition = edition_named("2023")?;
+    let mut tree = LearnerTree::new(edition, "")?;
+    let solution = with_own_threads(&tree.sources, edition)?;
+    tree.sources = solution.clone();
+    pass_without_advice(&tree, edition)?;
+    tree.sources = WRONG_RULE.planted_in(&solution)?;
+    name_the_transition(&tree, edition)?;
+    tree.sources = NOTHING_APPLIED.planted_in(&solution)?;
+    point_to_the_page(&tree)?;
+    tree.sources = solution;
+    go_on_with_members(&mut tree, edition.course.parts_named("5A")[0])
+}
+
+fn pass_without_advice(tree: &LearnerTree, edition: &Edition) -> Result<(), Problem> {
+    tree.forget_progress()?;
+    tree.save()?;
+    let (has_passed, output) = tree.work_tree.cargo(&["test", "-p", "raft", "--lib", "part_2"])?;
+    require(has_passed, "the steps' tests pass without a change", &output)?;
+    for part in parts_before_page(edition) {
+        let result = TestedPart::run(&tree.work_tree, edition, part, &["LC_ALL=C"])?;
+        println!("{}", result.output);
+        require(!result.is_reported(), "a correct design gets no advice", &result.output)?;
+    }
+    expect_stop(tree, edition.course.parts_named("2D")[0], &Stop::Passes)
+}
+
+fn name_the_transition(tree: &LearnerTree, edition: &Edition) -> Result<(), Problem> {
+    tree.save()?;
+    let part = edition.course.parts_named("2B")[0];
+    let report = TestedPart::run(&tree.work_tree, edition, part, &["LC_ALL=C"])?.output;
+    println!("{report}");
+    let is_named = report.contains("\n  wrong ") && report.contains("commitIndex: ");
+    require(is_named, "the report names the transition", &report)
+}
+
+/// The words of the failing step name functions that this solution lacks.
+fn point_to_the_page(tree: &LearnerTree) -> Result<(), Problem> {
+    for command in ["watch --once --part 2D", "hint --part 2D", "solution --part 2B --step=7"] {
+        let (_, screen) = tree.lab(&Vec::from_iter(command.split(' ')))?;
+        println!("{screen}");
+        let is_helpful = screen.contains("2B, step 7") && screen.contains(PAGE);
+        require(is_helpful, &format!("`{command}` names the step and the page"), &screen)?;
+    }
+    Ok(())
+}
+
+fn go_on_with_members(tree: &mut LearnerTree, part: &Part) -> Result<(), Problem> {
+    tree.forget_progress()?;
+    expect_stop(tree, part, &Stop::Step(1))?;
+    tree.sources = after_part(tree.sources.clone(), part)?;
+    expect_stop(tree, part, &Stop::Passes)
+}
+
+fn expect_stop(tree: &LearnerTree, part: &Part, expected: &Stop) -> Result<(), Problem> {
+    let stop = tree.watch(part)?;
+    let claim = format!("the watch of {} ends with {expected:?}", part.name);
+    require(stop == *expected, &claim, &format!("{stop:?}"))
+}
+
+fn with_own_threads(skeleton: &Sources, edition: &Edition) -> Result<Sources, Problem> {
+    let sources = parts_before_page(edition).try_fold(skeleton.clone(), after_part)?;
+    let diff = read_text(&root().join(PATCH_FILE))?;
+    patched(&sources, &diff).map_err(|problem| problem.at(PATCH_FILE))
+}
+
+fn parts_before_page(edition: &Edition) -> impl Iterator<Item = &Part> {
+    parts_of(edition).filter(|part| part.name.starts_with('2'))
+}
+
+fn after_part(before: Sources, part: &Part) -> Result<Sources, Problem> {
+    let mut steps = 1..=part.steps().len();
+    steps.try_fold(before, |sources, step| after_step(&sources, LEARNER, part, step))
+}
+
+fn require(holds: bool, claim: &str, output: &str) -> Result<(), Problem> {
+    if holds { Ok(()) } else { Err(Problem::Found(format!("expected that {claim}:\n{output}"))) }
+}
