@@ -3,8 +3,8 @@
 
 use crate::legacy;
 use crate::{
-    Cause, CauseId, CauseKind, FailedAt, MissingFact, Note, PassedLine, Reached, Seeds, Simulated,
-    WakeupDelays,
+    Cause, CauseId, CauseKind, FailedAt, MissingFact, Note, PassedLine, RaceSearch, Reached, Seeds,
+    Simulated, WakeupDelays,
 };
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -55,6 +55,9 @@ pub struct Run {
     /// The search for a simulated run that fails like this one on real threads, if there was one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seed_search: Option<SeedSearch>,
+    /// The race behind the failure. Only a failure that is reported in full is examined.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub race: Option<RaceSearch>,
 
     /// The full reason why the run did not pass. The results do not contain this field or the
     /// fields below it.

@@ -36,6 +36,7 @@ const CHOICES: &str = "LAB_CHOICES";
 const RECORD: &str = "LAB_RECORD";
 const FOLLOW: &str = "LAB_FOLLOW";
 const SHRINK: &str = "LAB_SHRINK";
+const RACE_POINTS: &str = "LAB_RACE_POINTS";
 const SCENARIO: &str = "LAB_SCENARIO";
 const RULES: &str = "RULES";
 const EVENTS: &str = "EVENTS";
@@ -104,6 +105,9 @@ pub struct TestRequest {
     /// `LAB_SHRINK`: the directory for a smaller run that fails like the seed, if the process
     /// should look for one.
     pub shrink: Option<PathBuf>,
+    /// `LAB_RACE_POINTS`: if set, the process reports no run. It spends up to this many scheduling
+    /// points to find out whether the seed's failure is a race.
+    pub race_points: Option<u64>,
     /// `LAB_SCENARIO`, set by users of `cargo test`: the file with the scenario that a hunt plays
     /// instead of generating one.
     pub scenario: Option<PathBuf>,
@@ -246,6 +250,7 @@ impl TestRequest {
             (RECORD, path(&self.record)),
             (FOLLOW, path(&self.follow)),
             (SHRINK, path(&self.shrink)),
+            (RACE_POINTS, text(self.race_points)),
             (SCENARIO, path(&self.scenario)),
         ];
         before.into_iter().chain(settings).chain(after)

@@ -20,6 +20,7 @@ mod lateness;
 pub(crate) mod memory;
 mod overtime;
 mod parent;
+mod race;
 mod recording;
 mod replaying;
 mod schedule;

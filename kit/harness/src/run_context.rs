@@ -4,6 +4,7 @@
 //! the world has ended. The threads of the world find it with [`RunContext::current`]. The next run
 //! gets a new context, so nothing has to be reset between two seeds.
 
+use crate::accesses::Accesses;
 use crate::events::Recording;
 use crate::failing::{Findings, Storyteller};
 use crate::graded::PassedChecks;
@@ -43,6 +44,8 @@ pub(crate) struct RunContext {
     pub(crate) playback: Mutex<Option<Playback>>,
     /// The milestones of the run, if they are wanted.
     pub(crate) milestones: Option<Arc<Mutex<Vec<EventKind>>>>,
+    /// What the solution's threads have done, if a search for a race wants that.
+    pub(crate) accesses: Option<Mutex<Accesses>>,
     /// Set when the story of the test is over.
     pub(crate) passed_checks: Mutex<Option<PassedChecks>>,
     /// The callers of the threads that waited long when the run failed.

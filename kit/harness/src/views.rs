@@ -169,7 +169,7 @@ fn on_show(view: &dyn Fn() -> View, site: Site) {
     });
 }
 
-fn state_of(mut view: View) -> State {
+pub(crate) fn state_of(mut view: View) -> State {
     if view.role != Role::Leader {
         view.next_index.clear();
         view.match_index.clear();

@@ -172,8 +172,11 @@ fn shrink_and_report(
     console: &mut Console,
 ) -> Result<String, CommandError> {
     let (selected, began) = (*test.selected(), Instant::now());
-    let (run, shrunk) =
+    let (mut run, shrunk) =
         shrinker::shrink(session, built, &selected, test.runs[0].clone(), is_repeating, console)?;
+    if session.interrupt.signal().is_none() && !is_repeating {
+        run.race = session.runner(built).find_race(&selected, &run, built.profile);
+    }
     if shrunk.is_some() {
         // During shrinking, Ctrl-C asks for the report.
         forget_interruption();

@@ -184,6 +184,9 @@ impl Replay<'_> {
                     + &before.map_or_else(String::new, |run| earlier_failure_note(name, &run))
             }
             _ => {
+                if profile != Profile::Debugger {
+                    run.race = runner.find_race(&self.selected, &run, profile);
+                }
                 let step = self.session.failed_step(&built, self.selected.part, &run);
                 let step = step.as_ref();
                 let failure = Failure { selected: &self.selected, run: &run, also: &[], step };
@@ -214,7 +217,7 @@ fn debugger_commands(process: &TestProcess) -> String {
 /// Completes the arguments from the file of choices, if there is one. If the user names neither a
 /// file nor a seed, this is the file of the last failure. For a run that `lab shrink` found, also
 /// returns the seed of the original failure.
-fn with_choices(
+pub fn with_choices(
     course: &Course,
     mut arguments: TestArguments,
 ) -> Result<(TestArguments, Option<u64>), CommandError> {
@@ -300,7 +303,7 @@ fn last_on_real_threads(course: &Course, words: &[String]) -> Option<(String, u6
 
 /// Returns the file with this name of the run that was kept last. If `words` name a test, the run
 /// must belong to it.
-fn last_kept(course: &Course, words: &[String], name: &str) -> Option<PathBuf> {
+pub fn last_kept(course: &Course, words: &[String], name: &str) -> Option<PathBuf> {
     if words.is_empty() {
         return Some(kept_runs::latest().ok()?.join(name)).filter(|file| file.is_file());
     }

@@ -182,18 +182,21 @@ impl<'s> Session<'s> {
         crates.find_map(|name| test_steps(name, part, &self.interrupt, &built.artifacts).failed)
     }
 
-    /// Examines the failure that is reported in full, if it has happened on real threads. A
-    /// simulated one gets its log here if it has stopped the similar run that was getting one.
+    /// Examines the failure that is reported in full. A simulated one gets its log here if it has
+    /// stopped the similar run that was getting one.
     pub fn examine(&self, built: &BuildOutput, results: &mut Results, failure: &Run) {
         for test in &mut results.tests {
             let selected = *test.selected();
             if let Some(run) = test.runs.iter_mut().find(|run| *run == failure) {
                 // The first failure may have stopped the other runs.
                 self.interrupt.supervisor.resume();
+                let runner = self.runner(built);
                 if self.arguments.first && run.simulated.is_some() && run.files.is_none() {
-                    return self.runner(built).keep_full_log(&selected, run);
+                    runner.keep_full_log(&selected, run);
                 }
-                return self.runner(built).examine(&selected, run, built.profile);
+                runner.examine(&selected, run, built.profile);
+                run.race = runner.find_race(&selected, run, built.profile);
+                return;
             }
         }
     }

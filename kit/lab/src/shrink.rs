@@ -2,6 +2,8 @@
 //! (`kit/harness/src/graded/shrink.rs`). The runner then simulates that run again, with its log,
 //! and keeps it with the nearest run that passes.
 
+mod target;
+
 use crate::arguments::TestArguments;
 use crate::exit::{CommandError, Exit};
 use crate::replay::{SHRUNK_FILE, matching_kept_choices};
@@ -36,11 +38,12 @@ const SEARCH_TIME: Duration = Duration::from_secs(120);
 /// At most this many choices of a schedule are printed. `shrunk.json` contains the others.
 const MAX_PRINTED_CHOICES: usize = 10;
 
-/// Looks for a smaller run that fails like the seed that the arguments name.
+/// Looks for a smaller run that fails like the one that the arguments name, or the last one.
 pub fn shrink(course: &Course, arguments: &TestArguments) -> Result<Exit, CommandError> {
+    let arguments = &target::complete(course, arguments)?;
     let tests = select(course, &arguments.selectors)?;
     let seed = arguments.request.seeds.filter(|seeds| seeds.count() == Some(1)).map(Seeds::last);
-    let plain = !arguments.check_determinism && arguments.choices.is_none();
+    let plain = !arguments.check_determinism;
     let ([selected], Some(seed), true) = (tests.as_slice(), seed, plain) else {
         let needed = course::translated(&format!(
             "shrink needs one test and its seed: {MAKE} shrink TEST=figure_8_2c SEED=417"
@@ -87,7 +90,10 @@ impl ShrinkSearch<'_> {
             return Err(format!("cannot shrink {name} with seed {seed}: {word} {what}").into());
         };
         let kept = self.keep(&run, &found, shrunk)?;
-        Ok(kept.map(|(smaller, shrunk)| self.report(&smaller, &shrunk)))
+        let Some((mut smaller, shrunk)) = kept else { return Ok(None) };
+        let runner = self.session.runner(self.built);
+        smaller.race = runner.find_race_thoroughly(&self.selected, &smaller, self.built.profile);
+        Ok(Some(self.report(&smaller, &shrunk)))
     }
 
     /// Starts a test process that searches for a smaller run, and prints its progress.
@@ -97,8 +103,8 @@ impl ShrinkSearch<'_> {
         let earlier = RunId::simulated(&self.selected.test.name, self.seed);
         let earlier = self.built.artifacts.kept_files_of(&earlier);
         let seeds = Seeds::one(self.seed);
-        runner.request.follow =
-            earlier.and_then(|it| matching_kept_choices(&it, self.session, seeds));
+        let kept = earlier.and_then(|it| matching_kept_choices(&it, self.session, seeds));
+        runner.request.follow = self.session.arguments.choices.clone().or(kept);
         runner.request.shrink = Some(found.file(""));
         let done = AtomicBool::new(false);
         thread::scope(|scope| {

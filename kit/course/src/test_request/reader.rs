@@ -63,6 +63,7 @@ impl VariableReader<'_> {
                 record: self.path(RECORD),
                 follow: self.path(FOLLOW),
                 shrink: self.path(SHRINK),
+                race_points: self.value(RACE_POINTS, |text| text.parse().map_err(|_| "a number")),
                 ..from_user
             },
         };

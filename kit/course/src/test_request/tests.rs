@@ -62,6 +62,7 @@ fn full() -> TestRequest {
         record: Some(PathBuf::from("/record.bin")),
         follow: Some(PathBuf::from("/earlier/choices.txt")),
         shrink: Some(PathBuf::from("/smaller")),
+        race_points: Some(1000),
         scenario: Some(PathBuf::from("/scenario.txt")),
     }
 }
@@ -86,6 +87,7 @@ fn what_is_written_is_read_back() {
         record: None,
         follow: None,
         shrink: None,
+        race_points: None,
         ..full()
     };
     let nothing = TestRequest::default();

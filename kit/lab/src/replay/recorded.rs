@@ -108,6 +108,7 @@ impl Replay<'_> {
         let runner = self.session.runner(&built);
         if run.verdict.is_failure() && run.open_task().is_none() && !is_for_debugger {
             run.seed_search = runner.search_seed(self.selected(), &run, profile);
+            run.race = runner.find_race(self.selected(), &run, profile);
         }
         let mut last = match run.verdict.is_telling() {
             true => labelled("record", "followed to its end: this is the same run"),

@@ -16,7 +16,9 @@ use crate::run::unit_tests::FailedStep;
 use crate::select::SelectedTest;
 use crate::text::{after, counted, short, typed};
 use conclusion::{Conclusion, Need};
-use course::{LabKind, MAKE, Part, Run, RunRecord, SeedSearch, Statement, seed_with_version};
+use course::{
+    LabKind, MAKE, Part, RaceSearch, Run, RunRecord, SeedSearch, Statement, seed_with_version,
+};
 use evidence::Evidence;
 use explain::Finding;
 use explanation::Explanation;
@@ -30,6 +32,7 @@ mod evidence;
 mod explanation;
 mod for_grade;
 mod lines;
+mod race;
 mod scene;
 #[cfg(test)]
 mod tests;
@@ -213,6 +216,9 @@ impl Failure<'_> {
                 conclusion.add(Need::Deciding, &form.labelled("earlier", &earlier));
             }
         }
+        if let Some(RaceSearch::Found(race)) = &self.run.race {
+            race::add(race, self.run, form, &mut conclusion);
+        }
         // Only the author of a scenario knows its steps. A hunt lists them above its report.
         if let Some(step) = steps::last_step(self.run)
             && form.is_screen
@@ -247,6 +253,11 @@ impl Failure<'_> {
             let mut similar = Lines::new(form.width);
             self.add_similar_seed(search, &mut similar);
             conclusion.add(Need::Helpful, &similar);
+        }
+        if run.race == Some(RaceSearch::Unfinished) && run.files.as_deref().is_some_and(is_latest) {
+            let command = format!("{MAKE} shrink{}", course::edition().setting());
+            let offer = format!("`{command}` checks whether this failure needs a paused thread");
+            conclusion.add(Need::Helpful, &form.labelled("pauses", &offer));
         }
         let has_story = run.failed_at.as_ref().is_some_and(|failed| failed.story.is_some());
         if let Some(kept) =

@@ -118,6 +118,14 @@ impl Choices {
         self.list.iter().filter(|choice| choice.kind == ChoiceKind::Late).count()
     }
 
+    /// Whether the choice with this index keeps the thread with this identity from going on.
+    pub(crate) fn pauses(&self, index: usize, identity: u64) -> bool {
+        self.list.get(index).is_some_and(|choice| {
+            self.threads[choice.thread as usize].identity == identity
+                && (choice.kind == ChoiceKind::Late || choice.is_preemption())
+        })
+    }
+
     /// Only the choices whose index `keep` accepts.
     #[must_use]
     pub fn retain(&self, mut keep: impl FnMut(usize) -> bool) -> Choices {

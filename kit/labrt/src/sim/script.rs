@@ -67,7 +67,7 @@ pub(super) struct Script {
     /// Incremented whenever a thread becomes runnable or starts to wait.
     sequence_number: u64,
     steady_clock: bool,
-    recorded: Option<Choices>,
+    pub(super) recorded: Option<Choices>,
     replay: Option<ReplayState>,
     /// The running thread is being interrupted: the place, and the plan for it.
     pending_preemption: Option<(ThreadProgress, PlannedChoice)>,

@@ -8,7 +8,7 @@ use crate::findings::{self, is_look_at};
 use crate::language::language_of_user;
 use crate::text::is_backtrace_line;
 use course::legacy::introduces_reply;
-use course::{CauseId, CauseKind, NoteId, Run, RunVerdict};
+use course::{CauseId, CauseKind, NoteId, RaceSearch, Run, RunVerdict};
 use explain::{Detail, Finding, Kind};
 
 /// A screen needs this many of the first rows of a story, and has use for this many.
@@ -65,6 +65,10 @@ impl Evidence<'_> {
 
     fn has_wrong_step(&self) -> bool {
         self.has(|kind| kind == Kind::Wrong)
+    }
+
+    fn has_race(&self) -> bool {
+        matches!(self.run.race, Some(RaceSearch::Found(_)))
     }
 
     fn has_story(&self) -> bool {
@@ -182,7 +186,7 @@ impl Evidence<'_> {
         {
             conclusion.add(Need::IfRoom, &self.form.labelled("away", away));
         }
-        if is_explained || self.hangs() || scene.deciding.is_empty() {
+        if is_explained || self.has_race() || self.hangs() || scene.deciding.is_empty() {
             return;
         }
         let heading = self.form.labelled("events", "that led to the failure:").text();
@@ -260,7 +264,7 @@ impl Evidence<'_> {
         }
         // If the test has only waited, the line is that of its last question to a server.
         let has_only_waited = self.has(Kind::is_about_progress) && !run.is_over_budget();
-        if (self.has_wrong_step() || has_only_waited) && !cause.is_panic() {
+        if (self.has_wrong_step() || self.has_race() || has_only_waited) && !cause.is_panic() {
             return;
         }
         // The test's watcher only asks for the state, so its line is not where a rule was broken.

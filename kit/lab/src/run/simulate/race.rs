@@ -1,0 +1,101 @@
+//! Asks a test's process whether a failure is a race (`kit/harness/src/graded/race.rs`).
+
+use crate::run::artifacts::CHOICES_FILE;
+use crate::run::profile::Profile;
+use crate::run::runner::Runner;
+use crate::select::SelectedTest;
+use course::{ChoicesFile, Mode, NoteId, RaceSearch, Run, RunVerdict, Seeds, TestRequest, Views};
+use labos::files::canonical;
+use std::fs;
+
+/// The work of a search for a report, in scheduling points. It takes a few seconds.
+const UNOPTIMIZED_POINTS: u64 = 1_000_000;
+const OPTIMIZED_POINTS: u64 = 5_000_000;
+
+/// `lab shrink` does this many times as much.
+const THOROUGH_FACTOR: u64 = 10;
+
+/// A search does not begin unless its work is enough for this many runs.
+const MIN_RUNS: u64 = 10;
+
+impl Runner<'_> {
+    /// Searches for as long as a report can wait. For a failure on real threads, it examines the
+    /// similar seed, because a record cannot say what would have happened without a pause.
+    pub fn find_race(
+        &self,
+        selected: &SelectedTest,
+        run: &Run,
+        profile: Profile,
+    ) -> Option<RaceSearch> {
+        self.find_race_within(selected, run, points_for(profile))
+    }
+
+    pub fn find_race_thoroughly(
+        &self,
+        selected: &SelectedTest,
+        run: &Run,
+        profile: Profile,
+    ) -> Option<RaceSearch> {
+        let search = self.find_race_within(selected, run, THOROUGH_FACTOR * points_for(profile));
+        // No other command would do more.
+        search.filter(|search| *search != RaceSearch::Unfinished)
+    }
+
+    fn find_race_within(
+        &self,
+        selected: &SelectedTest,
+        run: &Run,
+        points: u64,
+    ) -> Option<RaceSearch> {
+        if self.request.views == Views::Off || !can_be_examined(run) {
+            return None;
+        }
+        let (seed, length) = match (&run.simulated, run.seed_search.and_then(|it| it.found)) {
+            (Some(simulated), _) => (run.seed, simulated.points?),
+            (None, Some(seed)) => (seed, 0),
+            (None, None) => return Some(RaceSearch::Unfinished),
+        };
+        if length > points / MIN_RUNS {
+            return Some(RaceSearch::Unfinished);
+        }
+        let request = TestRequest { race_points: Some(points), ..self.request_to_repeat(run)? };
+        let name = format!("{}-race", selected.test.name);
+        let files = self.artifacts.create_named_directory(name).ok()?;
+        let ended = self.run_process(selected, Seeds::one(seed), &files, &request);
+        let answer = ended.and_then(|_| fs::read(files.file(RaceSearch::FILE)));
+        self.artifacts.discard(files);
+        serde_json::from_slice(&answer.ok()?).ok()
+    }
+
+    fn request_to_repeat(&self, run: &Run) -> Option<TestRequest> {
+        let mut request = TestRequest {
+            mode: Mode::Sim,
+            views: Views::Off,
+            ends_repeats: false,
+            ..self.request.clone()
+        };
+        // The process runs in another directory.
+        let kept = |name: &str| canonical(&run.files.as_ref()?.join(name)).ok();
+        if let Some(choices) = kept(CHOICES_FILE) {
+            request.simulation = ChoicesFile::read(&choices).ok()?.header.simulation().ok()?;
+            request.follow = Some(choices);
+        }
+        if run.needs_choices {
+            request.scenario = kept(scenario::FILE_NAME).or(request.scenario);
+        }
+        Some(request)
+    }
+}
+
+fn points_for(profile: Profile) -> u64 {
+    if profile == Profile::Optimized { OPTIMIZED_POINTS } else { UNOPTIMIZED_POINTS }
+}
+
+/// Whether a run has failed in a way that one process can repeat many times.
+fn can_be_examined(run: &Run) -> bool {
+    matches!(run.verdict, RunVerdict::Fail | RunVerdict::Timeout)
+        && run.open_task().is_none()
+        && !run.is_over_budget()
+        && !run.needs_earlier_seeds
+        && run.notes.iter().all(|note| note.id != NoteId::ReplayDiffers)
+}
