@@ -8,6 +8,8 @@
 //!    A pause elsewhere only delays a message or a timer, as the network may.
 //! 3. With the pause, most variants of the later schedule fail, so the failure is not luck.
 //! 4. Without the pause, no variant fails.
+//! 5. The run does not fail if the pause comes before the first lock instead. Otherwise the bug
+//!    needs only a late thread, and holding the lock throughout would not fix it.
 //!
 //! The work is counted in scheduling points, so that every machine gives the same answer.
 
@@ -24,6 +26,7 @@ use gaps::Gap;
 use labrt::record::Mutex;
 use labrt::sim::{Choices, OnDivergence, Replay, Schedule, simulate};
 use labrt::time::Duration;
+use labrt::watch::{ExtraPause, set_extra_pause};
 use labrt::world::{FailureKind, Options};
 use std::sync::Arc;
 use std::{fs, mem};
@@ -31,6 +34,9 @@ use std::{fs, mem};
 /// How many variants of the schedule are tried with a pause, and without it.
 const VARIANTS: usize = 6;
 const MIN_FAILING_VARIANTS: usize = 4;
+
+/// Most races are in one of the last gaps, so this many are tried one by one.
+const GAPS_BEFORE_BISECTING: usize = 4;
 
 /// How many other seeds are tried without any pause.
 const OTHER_SEEDS: u64 = 12;
@@ -96,43 +102,90 @@ impl Search<'_> {
         }
         // A race may strike several times. Only the last pause that is left is needed.
         let mut needless = SortedSet::new();
-        for gap in &gaps {
+        let mut untried = gaps.as_slice();
+        let mut tried = 0;
+        while let Some((gap, earlier)) = untried.split_first() {
+            untried = earlier;
             let Some(race) = lines::describe(gap, &traced.accesses, self.seed) else { continue };
-            let rest = choices.retain(|it| !needless.contains(&it) && !gap.pauses.contains(&it));
-            let failure = self.failure_with(self.seed, rest)?;
-            if failure == given.failure {
+            let pauses = lines::pauses_at(gap, &traced.accesses);
+            let later = gap.later_pauses(&traced.accesses, choices);
+            let left_out: SortedSet<usize> = needless.iter().copied().chain(later).collect();
+            let rest = choices.retain(|it| !left_out.contains(&it) && !pauses.contains(&it));
+            if self.failure_with(self.seed, rest.clone())? == given.failure {
                 needless.extend(gap.pauses.iter().copied());
-            } else if self.decides_variants(gap, choices, &needless)? {
+            } else if self.decides_variants(gap, &pauses, choices, &left_out)?
+                && !self.fails_with_extra(gap.earlier_pause(&traced.accesses), rest)?
+            {
                 return Ok((!self.fails_without_pauses(&given)?).then_some(race));
+            }
+            tried += 1;
+            if tried == GAPS_BEFORE_BISECTING
+                && let Some(index) = self.earliest_sufficient(untried, choices, &given)?
+            {
+                untried = &untried[index..];
+                needless = (untried[0].later_choices..choices.len()).collect();
             }
         }
         Ok(None)
+    }
+
+    /// A failure may show long after its race. Returns the earliest of these gaps after which it
+    /// needs no further choice.
+    fn earliest_sufficient(
+        &mut self,
+        gaps: &[Gap],
+        choices: &Choices,
+        given: &Trial,
+    ) -> Result<Option<usize>, OutOfWork> {
+        let mut open = 0..gaps.len();
+        while !open.is_empty() {
+            let middle = open.start.midpoint(open.end);
+            let beginning = choices.retain(|it| it < gaps[middle].later_choices);
+            if self.failure_with(self.seed, beginning)? == given.failure {
+                open.start = middle + 1;
+            } else {
+                open.end = middle;
+            }
+        }
+        Ok(open.start.checked_sub(1))
     }
 
     /// Whether the pause decides between failing and passing, whatever the threads do later.
     fn decides_variants(
         &mut self,
         gap: &Gap,
+        pauses: &[usize],
         choices: &Choices,
-        needless: &SortedSet<usize>,
+        left_out: &SortedSet<usize>,
     ) -> Result<bool, OutOfWork> {
         let mut passed = 0;
         for variant in 0..VARIANTS {
             // Variant 0 keeps none of the later choices, and the others keep different shares.
             let is_kept = |choice: usize| {
-                !needless.contains(&choice)
+                !left_out.contains(&choice)
                     && (choice < gap.later_choices || !choice.is_multiple_of(variant + 1))
             };
             passed += usize::from(self.failure_with(self.seed, choices.retain(is_kept))?.is_none());
             if passed > VARIANTS - MIN_FAILING_VARIANTS {
                 return Ok(false);
             }
-            let without = choices.retain(|it| is_kept(it) && !gap.pauses.contains(&it));
+            let without = choices.retain(|it| is_kept(it) && !pauses.contains(&it));
             if self.failure_with(self.seed, without)?.is_some() {
                 return Ok(false);
             }
         }
         Ok(true)
+    }
+
+    fn fails_with_extra(
+        &mut self,
+        pause: Option<ExtraPause>,
+        choices: Choices,
+    ) -> Result<bool, OutOfWork> {
+        set_extra_pause(pause);
+        let failure = self.failure_with(self.seed, choices);
+        set_extra_pause(None);
+        Ok(failure?.is_some())
     }
 
     fn fails_without_pauses(&mut self, given: &Trial) -> Result<bool, OutOfWork> {

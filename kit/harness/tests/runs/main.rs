@@ -14,6 +14,7 @@ mod events;
 mod habits;
 mod memory;
 mod processes;
+mod races;
 mod records;
 mod simulated;
 #[cfg(target_os = "linux")]

@@ -216,9 +216,6 @@ impl Failure<'_> {
                 conclusion.add(Need::Deciding, &form.labelled("earlier", &earlier));
             }
         }
-        if let Some(RaceSearch::Found(race)) = &self.run.race {
-            race::add(race, self.run, form, &mut conclusion);
-        }
         // Only the author of a scenario knows its steps. A hunt lists them above its report.
         if let Some(step) = steps::last_step(self.run)
             && form.is_screen

@@ -6,7 +6,10 @@ use super::gaps::Gap;
 use crate::accesses::Access;
 use crate::panics::{Frame, students_frames};
 use crate::students_code::students_line;
-use course::{ActionKind, Race, ThreadAction};
+use course::{ActionKind, Race, ThreadAction, sorted};
+
+/// How many lines of other threads a race lists.
+const MAX_OTHER_LINES: usize = 3;
 
 /// Returns `None` if the two ends are separate pieces of work: two calls by the test, or two rounds
 /// of a loop.
@@ -15,7 +18,12 @@ pub(super) fn describe(gap: &Gap, accesses: &[Access], seed: u64) -> Option<Race
     let starting = frames(&accesses[gap.start]);
     let locking = gap.locked.map(|locked| frames(&accesses[locked]));
     let (before, after) = match &locking {
-        None => (starting.last()?, caller(&accesses[gap.end], &ending, &[])?),
+        None => {
+            let spawning = starting.last()?;
+            let is_nearby = |frame: &&Frame| file_of(frame) == file_of(spawning);
+            let own = caller(&accesses[gap.end], &ending, &[]).filter(is_nearby);
+            (spawning, own.or(ending.iter().rfind(is_nearby)).or(ending.first())?)
+        }
         Some(locking) => {
             let depth = locking.iter().zip(&ending).position(|(a, b)| a.place != b.place)?;
             if !is_above(&locking[depth], &ending[depth]) {
@@ -34,12 +42,29 @@ pub(super) fn describe(gap: &Gap, accesses: &[Access], seed: u64) -> Option<Race
             meanwhile.extend(action(accesses, index, frame));
         }
     }
+    // Without a view, a thread with another job is the likelier cause.
+    sorted::sort_by_key(&mut meanwhile, |it| {
+        it.changes.is_empty() && it.function == after.function
+    });
+    meanwhile.truncate(MAX_OTHER_LINES);
     let before = action(accesses, gap.start, before)?;
     let mut after = action(accesses, gap.end, after)?;
     if after.changes.is_empty() && waits_under_lock(accesses, gap.end) {
         after.kind = ActionKind::Wait;
     }
     Some(Race { seed, before, meanwhile, after })
+}
+
+/// The pauses of a gap, with those of the twins that have the same callers.
+pub(super) fn pauses_at(gap: &Gap, accesses: &[Access]) -> Vec<usize> {
+    let places = |index: usize| frames(&accesses[index]).into_iter().map(|frame| frame.place);
+    let own: Vec<String> = gap.locked.into_iter().flat_map(places).collect();
+    let twins = gap.twins.iter().filter(|twin| places(twin.locked).eq(own.iter().cloned()));
+    twins.flat_map(|twin| &twin.pauses).chain(&gap.pauses).copied().collect()
+}
+
+fn file_of(frame: &Frame) -> Option<&str> {
+    Some(frame.place.rsplit_once(':')?.0)
 }
 
 /// Whether the critical section that begins here ends in a wait on a condvar. Any other unlock is

@@ -3,7 +3,7 @@
 use super::conclusion::{Conclusion, Need};
 use super::explanation::Explanation;
 use super::lines::{Form, LABEL_WIDTH};
-use super::threads;
+use super::{race, threads};
 use crate::findings::{self, is_look_at};
 use crate::language::language_of_user;
 use crate::text::is_backtrace_line;
@@ -35,6 +35,9 @@ impl Evidence<'_> {
         if is_panic {
             self.add_details(conclusion);
         }
+        if let Some(RaceSearch::Found(race)) = &self.run.race {
+            race::add(race, self.run, self.form, conclusion);
+        }
         let others = findings.iter().filter(|it| !matches!(it.kind, Kind::Note | Kind::Story));
         for finding in others.chain(self.first(|kind| kind == Kind::Story)) {
             self.add_finding(finding, conclusion);
@@ -45,7 +48,8 @@ impl Evidence<'_> {
         self.add_events(conclusion);
         self.add_threads(conclusion);
         self.add_notes(conclusion);
-        if let Some(wrong) = wrong {
+        // The lines of a race are observed, so its screen needs no guesses.
+        if let Some(wrong) = wrong.filter(|_| !self.has_race() || !self.form.is_screen) {
             let guesses: Vec<&Detail> = wrong.details.iter().filter(|it| is_look_at(it)).collect();
             let need =
                 |rank| [Need::Deciding, Need::Helpful, Need::IfRoom][usize::min(rank / 2, 2)];
@@ -241,6 +245,8 @@ impl Evidence<'_> {
                 // Such a note is about costs, which do not explain a wrong story.
                 _ if own == Some(NoteId::Other) && self.has_story() && !is_slow => Need::Never,
                 "steps-follow" => Need::Never,
+                // The rows of a race show the transition that matters.
+                "other-departure" if self.has_race() => Need::Never,
                 "view-missing" => Need::IfRoom,
                 _ if self.has_wrong_step() => Need::IfRoom,
                 _ => Need::Helpful,

@@ -8,22 +8,25 @@ use std::fs;
 pub fn add(race: &Race, run: &Run, form: Form, conclusion: &mut Conclusion) {
     let Race { before, meanwhile, after, .. } = race;
     let row = |label, text: &str| form.row(label, text).text();
-    let with_source = |label, text: &str, action| row(label, text) + &row("", &source(action));
-    let first = match before.kind {
-        ActionKind::Spawn => format!("{} spawned it", before.thread),
-        _ => format!("it {}", deed(before)),
+    let own = |label, subject: &str, action: &ThreadAction| {
+        let code = code_at(&action.place).map(|code| row("", &format!("| {code}")));
+        let text = format!("{subject} {} at {}{}", verb(action), action.place, changes(action));
+        row(label, &text) + &code.unwrap_or_default()
     };
+    let subject = if before.kind == ActionKind::Spawn { &before.thread } else { "it" };
     let heading = form.labelled("race", &heading(race, run)).text();
-    let mut rows = vec![(Need::Always, 0, heading + &with_source("first", &first, before))];
+    let mut rows = vec![(Need::Always, 0, heading + &own("first", subject, before))];
     for (rank, other) in meanwhile.iter().enumerate() {
-        let another = if other.thread == after.thread { "another " } else { "" };
-        let text = format!("{another}{} {}", other.thread, deed(other));
+        let ThreadAction { thread, function, place, .. } = other;
+        let another = if *thread == after.thread { "another " } else { "" };
+        let text = format!("{another}{thread} {} in {function} at {place}", verb(other));
+        let text = text + &changes(other);
         rows.push(match rank {
-            0 => (Need::Always, 0, with_source("between", &text, other)),
-            _ => (Need::IfRoom, rank, with_source("", &text, other)),
+            0 => (Need::Always, 0, row("between", &text)),
+            _ => (Need::IfRoom, rank, row("also", &text)),
         });
     }
-    rows.push((Need::Always, 0, with_source("then", &format!("it {}", deed(after)), after)));
+    rows.push((Need::Always, 0, own("then", "it", after)));
     conclusion.add_section(rows);
 }
 
@@ -38,36 +41,35 @@ fn heading(race: &Race, run: &Run) -> String {
         _ => String::new(),
     };
     format!(
-        "{which}thread {} was paused in {} at {:.3} s{length}; replays fail with this pause, \
-         and not without it",
+        "{which}thread {} was paused in {} at {:.3} s{length}; replays fail with a pause \
+         there, and not without one",
         after.thread, after.function, before.seconds
     )
 }
 
-fn deed(action: &ThreadAction) -> String {
-    let verb = match action.kind {
-        ActionKind::Lock => "locked",
-        ActionKind::Unlock => "unlocked",
-        ActionKind::Spawn => "spawned a thread",
+fn verb(action: &ThreadAction) -> &'static str {
+    match action.kind {
+        ActionKind::Lock => "took the lock",
+        ActionKind::Unlock => "released a lock",
+        ActionKind::Spawn => "spawned it",
         ActionKind::Send => "sent on the channel",
         ActionKind::Save => "saved",
-        ActionKind::Wait => "locked, and began to wait",
-    };
-    let change = |it: &VariableChange| format!("{} {} -> {}", it.variable, it.from, it.to);
-    let changes: Vec<String> = action.changes.iter().map(change).collect();
-    match changes.is_empty() {
-        true => verb.to_owned(),
-        false => format!("{verb}, and changed {}", changes.join(", ")),
+        ActionKind::Wait => "took the lock to wait on a condvar",
     }
 }
 
-/// Returns the place, the function, and the line of code if it can be read.
-fn source(action: &ThreadAction) -> String {
-    let code = || {
-        let (file, line) = action.place.rsplit_once(':')?;
-        let text = fs::read_to_string(root().join(file)).ok()?;
-        let line = text.lines().nth(line.parse::<usize>().ok()?.checked_sub(1)?)?;
-        Some(format!(": {}", line.trim()))
-    };
-    format!("{}  {}{}", action.place, action.function, code().unwrap_or_default())
+fn changes(action: &ThreadAction) -> String {
+    let change = |it: &VariableChange| format!("{} {} -> {}", it.variable, it.from, it.to);
+    let changes: Vec<String> = action.changes.iter().map(change).collect();
+    if changes.is_empty() { String::new() } else { format!(": {}", changes.join(", ")) }
+}
+
+/// Returns the code at a `file:line`. A closing brace comes with the statement before it.
+fn code_at(place: &str) -> Option<String> {
+    let (file, line) = place.rsplit_once(':')?;
+    let text = fs::read_to_string(root().join(file)).ok()?;
+    let lines: Vec<&str> = text.lines().map(str::trim).collect();
+    let lines = lines.get(..line.parse().ok()?)?;
+    let first = lines.iter().rposition(|line| line.contains(char::is_alphabetic))?;
+    Some(lines[first..].join(" "))
 }

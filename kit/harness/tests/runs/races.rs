@@ -1,0 +1,142 @@
+//! The search for a race names the caller's lines, and never blames a pause that is not needed.
+
+use super::{Directory, FIGURES, seeds_of, simulate_as};
+use course::{ActionKind, Race, RaceSearch, TestRequest, ThreadAction};
+use harness::Figures;
+use labrt::sync::{Condvar, Mutex, MutexGuard};
+use labrt::thread;
+use std::fs;
+use std::sync::Arc;
+
+const ENOUGH_POINTS: u64 = 1_000_000;
+
+#[derive(Default)]
+struct Server {
+    is_deposed: Mutex<bool>,
+    changed: Condvar,
+}
+
+impl Server {
+    fn lock(&self) -> MutexGuard<'_, bool> {
+        self.is_deposed.lock()
+    }
+
+    fn leads(&self) -> bool {
+        !*self.lock()
+    }
+
+    fn append(&self) {
+        assert!(!*self.lock(), "a follower appends");
+    }
+
+    fn step_down(&self) {
+        *self.lock() = true;
+        self.changed.notify_all();
+    }
+
+    fn start(&self) {
+        if self.leads() {
+            self.append();
+        }
+    }
+
+    fn wait_until_deposed(&self) {
+        if self.leads() {
+            self.changed.wait(&mut self.lock());
+        }
+    }
+}
+
+fn while_stepping_down(work: fn(&Server)) -> Figures {
+    let server = Arc::new(Server::default());
+    let other = server.clone();
+    let handler = thread::spawn(move || other.step_down());
+    work(&server);
+    handler.join().unwrap();
+    FIGURES
+}
+
+/// Returns the answers for the seeds that fail.
+fn search(points: u64, scenario: fn() -> Figures) -> Vec<Option<RaceSearch>> {
+    let settings = [("PREEMPT", "0.5")];
+    let failed = simulate_as(&seeds_of("0..40"), &settings, scenario);
+    let seeds = failed.seeds(course::RunVerdict::Fail);
+    assert!(seeds.len() >= 2, "{}", failed.output);
+    let examine = |seed: &u64| {
+        let directory = Directory::new();
+        let result = Some(directory.0.join("outcome.json"));
+        let seeds = seeds_of(&format!("{seed}..{}", seed + 1));
+        let request = TestRequest { race_points: Some(points), result, ..seeds };
+        let left = simulate_as(&request, &settings, scenario);
+        assert!(left.status.success(), "{}", left.output);
+        let answer = fs::read(directory.0.join(RaceSearch::FILE)).ok()?;
+        Some(serde_json::from_slice(&answer).unwrap())
+    };
+    seeds.iter().map(examine).collect()
+}
+
+fn races(scenario: fn() -> Figures) -> impl Iterator<Item = Race> {
+    search(ENOUGH_POINTS, scenario).into_iter().map(|answer| match answer {
+        Some(RaceSearch::Found(race)) => *race,
+        other => panic!("no race was found: {other:?}"),
+    })
+}
+
+fn code(action: &ThreadAction) -> &'static str {
+    let line: usize = action.place.rsplit(':').next().unwrap().parse().unwrap();
+    include_str!("races.rs").lines().nth(line - 1).unwrap().trim()
+}
+
+#[test]
+fn a_check_and_an_act_under_two_locks_are_shown_at_the_callers_lines() {
+    for race in races(|| while_stepping_down(Server::start)) {
+        assert_eq!(race.after.function, "start");
+        assert_eq!(code(&race.before), "if self.leads() {");
+        assert_eq!(code(&race.meanwhile[0]), "*self.lock() = true;");
+        assert_eq!(code(&race.after), "self.append();");
+    }
+}
+
+#[test]
+fn a_lost_wake_up_ends_in_a_wait() {
+    for race in races(|| while_stepping_down(Server::wait_until_deposed)) {
+        assert_eq!(race.after.function, "wait_until_deposed");
+        assert_eq!(race.after.kind, ActionKind::Wait);
+    }
+}
+
+#[test]
+fn a_missing_check_is_not_a_race_although_the_schedule_decides() {
+    let answers = search(ENOUGH_POINTS, || while_stepping_down(Server::append));
+    assert!(answers.iter().all(Option::is_none));
+}
+
+#[test]
+fn a_harmless_gap_is_not_blamed_for_another_bug() {
+    let scenario = || {
+        while_stepping_down(|server| {
+            server.leads();
+            server.leads();
+            panic!("another bug");
+        })
+    };
+    assert!(search(ENOUGH_POINTS, scenario).iter().all(Option::is_none));
+}
+
+#[test]
+fn a_gap_is_not_blamed_if_one_lock_around_it_would_fix_nothing() {
+    let scenario = || {
+        while_stepping_down(|server| {
+            server.leads();
+            server.append();
+        })
+    };
+    assert!(search(ENOUGH_POINTS, scenario).iter().all(Option::is_none));
+}
+
+#[test]
+fn a_search_without_enough_work_claims_nothing() {
+    for answer in search(8_000, || while_stepping_down(Server::start)) {
+        assert_eq!(answer, Some(RaceSearch::Unfinished));
+    }
+}
