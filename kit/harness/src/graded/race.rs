@@ -21,7 +21,7 @@ use super::schedule::{context_of, schedule_of};
 use super::test::Test;
 use crate::accesses::{self, Access, Accesses};
 use crate::run_context::RunContext;
-use course::{Race, RaceSearch, SortedSet, TestRequest};
+use course::{Race, RaceSearch, SortedSet, TestRequest, sorted};
 use gaps::Gap;
 use labrt::record::Mutex;
 use labrt::sim::{Choices, OnDivergence, Replay, Schedule, simulate};
@@ -37,6 +37,9 @@ const MIN_FAILING_VARIANTS: usize = 4;
 
 /// Most races are in one of the last gaps, so this many are tried one by one.
 const GAPS_BEFORE_BISECTING: usize = 4;
+
+/// How often the search begins again with a run that has fewer pauses.
+const MAX_FURTHER_ROUNDS: usize = 6;
 
 /// How many other seeds are tried without any pause.
 const OTHER_SEEDS: u64 = 12;
@@ -66,6 +69,38 @@ struct Trial {
     accesses: Vec<Access>,
 }
 
+/// A failed run with its gaps, the last one first.
+struct Observed {
+    choices: Choices,
+    accesses: Vec<Access>,
+    gaps: Vec<Gap>,
+}
+
+enum Round {
+    Proven(Box<Race>),
+    /// No pause was proven, but this run fails with fewer of them.
+    StillFails(Trial),
+    Nothing,
+}
+
+impl Observed {
+    /// Returns this run's pause between the same lines that is nearest in time.
+    fn race_like(&self, proven: &Race) -> Option<Race> {
+        let end = Duration::from_secs_f64(proven.after.seconds);
+        let mut gaps: Vec<&Gap> = self.gaps.iter().collect();
+        sorted::sort_by_key(&mut gaps, |gap| self.accesses[gap.end].at.abs_diff(end));
+        let mut races =
+            gaps.iter().filter_map(|gap| lines::describe(gap, &self.accesses, proven.seed));
+        races.find(|it| {
+            it.before.place == proven.before.place && it.after.place == proven.after.place
+        })
+    }
+}
+
+fn along(choices: &Choices) -> Option<Replay> {
+    Some(Replay { choices: choices.clone(), otherwise: OnDivergence::LeaveOut })
+}
+
 /// Examines the run of this seed, and leaves the answer beside the request's result.
 pub(super) fn search(test: &Test, request: &TestRequest, seed: u64, follow: Option<Replay>) {
     accesses::listen();
@@ -84,49 +119,72 @@ pub(super) fn search(test: &Test, request: &TestRequest, seed: u64, follow: Opti
 
 impl Search<'_> {
     fn find(&mut self, follow: Option<Replay>) -> Result<Option<Race>, OutOfWork> {
-        let given = self.simulate(self.seed, follow.clone(), None)?;
-        let (Some(_), Some(choices)) = (&given.failure, &given.choices) else { return Ok(None) };
+        let given = self.simulate(self.seed, follow, None)?;
         self.time_limit = self.time_limit.min(given.elapsed + EXTRA_TIME);
-        if self.failure_with(self.seed, Choices::default())? == given.failure {
+        if given.failure.is_none()
+            || self.failure_with(self.seed, Choices::default())? == given.failure
+        {
             return Ok(None);
         }
-        let observed = self.simulate(self.seed, follow.clone(), Some(Accesses::default()))?;
-        let gaps = gaps::suspects(&observed.accesses, choices);
-        if gaps.is_empty() || observed.hash != given.hash {
+        let Some(original) = self.observe(&given)? else { return Ok(None) };
+        let mut round = self.try_gaps(&original, &given)?;
+        // Without one pause, another thread may lose the same race. Its gap shows only in that run.
+        for _ in 0..MAX_FURTHER_ROUNDS {
+            let Round::StillFails(simpler) = &round else { break };
+            let Some(observed) = self.observe(simpler)? else { break };
+            round = self.try_gaps(&observed, &given)?;
+        }
+        let Round::Proven(proven) = round else { return Ok(None) };
+        if self.fails_without_pauses(&given)? {
             return Ok(None);
         }
-        let wanted = gaps.iter().flat_map(Gap::accesses).collect();
-        let traced = self.simulate(self.seed, follow, Some(Accesses::with_callers_of(wanted)))?;
-        if traced.hash != given.hash || traced.accesses.len() != observed.accesses.len() {
+        Ok(original.race_like(&proven))
+    }
+
+    /// Repeats a run twice: to find its gaps, and to get their callers.
+    fn observe(&mut self, run: &Trial) -> Result<Option<Observed>, OutOfWork> {
+        let Some(choices) = run.choices.clone() else { return Ok(None) };
+        let first = self.simulate(self.seed, along(&choices), Some(Accesses::default()))?;
+        let gaps = gaps::suspects(&first.accesses, &choices);
+        if gaps.is_empty() || first.hash != run.hash {
             return Ok(None);
         }
-        // A race may strike several times. Only the last pause that is left is needed.
+        let wanted = Accesses::with_callers_of(gaps.iter().flat_map(Gap::accesses).collect());
+        let Trial { hash, accesses, .. } =
+            self.simulate(self.seed, along(&choices), Some(wanted))?;
+        let is_same = hash == run.hash && accesses.len() == first.accesses.len();
+        Ok(is_same.then_some(Observed { choices, accesses, gaps }))
+    }
+
+    /// Takes out one pause after the other, from the last on, as long as the run still fails.
+    fn try_gaps(&mut self, run: &Observed, given: &Trial) -> Result<Round, OutOfWork> {
+        let Observed { choices, accesses, gaps } = run;
+        let mut round = Round::Nothing;
         let mut needless = SortedSet::new();
         let mut untried = gaps.as_slice();
         let mut tried = 0;
         while let Some((gap, earlier)) = untried.split_first() {
             untried = earlier;
-            let Some(race) = lines::describe(gap, &traced.accesses, self.seed) else { continue };
-            let pauses = lines::pauses_at(gap, &traced.accesses);
-            let later = gap.later_pauses(&traced.accesses, choices);
-            let left_out: SortedSet<usize> = needless.iter().copied().chain(later).collect();
-            let rest = choices.retain(|it| !left_out.contains(&it) && !pauses.contains(&it));
-            if self.failure_with(self.seed, rest.clone())? == given.failure {
+            let Some(race) = lines::describe(gap, accesses, self.seed) else { continue };
+            let rest = choices.retain(|it| !needless.contains(&it) && !gap.pauses.contains(&it));
+            let without = self.simulate(self.seed, along(&rest), None)?;
+            if without.failure == given.failure {
                 needless.extend(gap.pauses.iter().copied());
-            } else if self.decides_variants(gap, &pauses, choices, &left_out)?
-                && !self.fails_with_extra(gap.earlier_pause(&traced.accesses), rest)?
+                round = Round::StillFails(without);
+            } else if self.decides_variants(gap, choices, &needless)?
+                && !self.fails_with_any(gap.earlier_pauses(accesses), &rest)?
             {
-                return Ok((!self.fails_without_pauses(&given)?).then_some(race));
+                return Ok(Round::Proven(Box::new(race)));
             }
             tried += 1;
             if tried == GAPS_BEFORE_BISECTING
-                && let Some(index) = self.earliest_sufficient(untried, choices, &given)?
+                && let Some(index) = self.earliest_sufficient(untried, choices, given)?
             {
                 untried = &untried[index..];
                 needless = (untried[0].later_choices..choices.len()).collect();
             }
         }
-        Ok(None)
+        Ok(round)
     }
 
     /// A failure may show long after its race. Returns the earliest of these gaps after which it
@@ -154,7 +212,6 @@ impl Search<'_> {
     fn decides_variants(
         &mut self,
         gap: &Gap,
-        pauses: &[usize],
         choices: &Choices,
         left_out: &SortedSet<usize>,
     ) -> Result<bool, OutOfWork> {
@@ -169,7 +226,7 @@ impl Search<'_> {
             if passed > VARIANTS - MIN_FAILING_VARIANTS {
                 return Ok(false);
             }
-            let without = choices.retain(|it| is_kept(it) && !pauses.contains(&it));
+            let without = choices.retain(|it| is_kept(it) && !gap.pauses.contains(&it));
             if self.failure_with(self.seed, without)?.is_some() {
                 return Ok(false);
             }
@@ -177,15 +234,20 @@ impl Search<'_> {
         Ok(true)
     }
 
-    fn fails_with_extra(
+    fn fails_with_any(
         &mut self,
-        pause: Option<ExtraPause>,
-        choices: Choices,
+        pauses: Vec<ExtraPause>,
+        choices: &Choices,
     ) -> Result<bool, OutOfWork> {
-        set_extra_pause(pause);
-        let failure = self.failure_with(self.seed, choices);
-        set_extra_pause(None);
-        Ok(failure?.is_some())
+        for pause in pauses {
+            set_extra_pause(Some(pause));
+            let failure = self.failure_with(self.seed, choices.clone());
+            set_extra_pause(None);
+            if failure?.is_some() {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     fn fails_without_pauses(&mut self, given: &Trial) -> Result<bool, OutOfWork> {

@@ -6,6 +6,7 @@ use course::{ActionKind, SortedMap, SortedSet, sorted};
 use labrt::sim::Choices;
 use labrt::watch::ExtraPause;
 use std::cmp::Reverse;
+use std::time::Duration;
 
 /// How many gaps between the same two lines are examined. If a helper takes all locks, most gaps
 /// have the same lines.
@@ -14,8 +15,9 @@ const MAX_GAPS_PER_PAIR: usize = 60;
 /// How many accesses of other threads are considered for the report.
 const MAX_INTRUDERS: usize = 12;
 
-/// How many critical sections before the end of a gap are searched for its twins.
-const MAX_TWINS: usize = 30;
+/// A pause that is moved ends within this time of the original, at up to this many earlier times.
+const MOMENT: Duration = Duration::from_millis(1);
+const MAX_ENDS_IN_MOMENT: usize = 4;
 
 /// A thread has released a lock or was spawned. Without waiting for anything, it goes on to lock,
 /// send or save. But it is paused first, and another thread uses that lock, channel or disk.
@@ -31,38 +33,32 @@ pub(super) struct Gap {
     pub(super) pauses: Vec<usize>,
     /// The first choice after the gap.
     pub(super) later_choices: usize,
-    pub(super) twins: Vec<Twin>,
-}
-
-/// Another thread that is paused at the same time, after it took the same lock at the same line.
-/// Without the first thread's pause, this one may lose the same race instead.
-pub(super) struct Twin {
-    pub(super) locked: usize,
-    pub(super) pauses: Vec<usize>,
 }
 
 impl Gap {
-    /// The thread's pauses after the gap. In a changed run they land at other lines, perhaps in its
-    /// next gap.
-    pub(super) fn later_pauses(&self, accesses: &[Access], choices: &Choices) -> Vec<usize> {
-        let from = accesses[self.end].position;
-        let mut end = from;
-        end.choices = choices.len();
-        end.pauses_since(from, choices)
-    }
-
-    /// A pause that ends when this one does, but comes before the first of the two locks.
-    pub(super) fn earlier_pause(&self, accesses: &[Access]) -> Option<ExtraPause> {
-        let (lock, earlier) = accesses[..=self.locked?].split_last()?;
-        let previous = earlier.iter().rfind(|it| it.thread == lock.thread);
+    /// Pauses that come before the first of the two locks instead. They end about when this one
+    /// does, or right after another thread's access.
+    pub(super) fn earlier_pauses(&self, accesses: &[Access]) -> Vec<ExtraPause> {
+        let Some(locked) = self.locked else { return Vec::new() };
+        let lock = &accesses[locked];
+        let previous = accesses[..locked].iter().rfind(|it| it.thread == lock.thread);
         let mut after = lock.position;
         after.points = previous.map_or(0, |it| it.position.points);
-        Some(ExtraPause { after, site: lock.site?, until: accesses[self.end].at })
+        let end = accesses[self.end].at;
+        // At the end of a stall, many threads go on at once, and their order may matter.
+        let during = accesses[self.start..=self.end].iter().map(|it| it.at);
+        let mut recent: Vec<Duration> = during.filter(|at| end - *at < MOMENT).collect();
+        recent.dedup();
+        let spread = recent.iter().step_by(recent.len().div_ceil(MAX_ENDS_IN_MOMENT));
+        let just_before = spread.map(|at| at.saturating_sub(Duration::from_nanos(2)));
+        let others = [end, end + MOMENT / 10, end + MOMENT, accesses[self.intruders[0]].at];
+        let ends: SortedSet<Duration> = just_before.chain(others).collect();
+        let pause = |until| Some(ExtraPause { after, site: lock.site?, until });
+        ends.into_iter().filter_map(pause).collect()
     }
 
     pub(super) fn accesses(&self) -> impl Iterator<Item = usize> {
-        let twins = self.twins.iter().map(|twin| twin.locked);
-        self.intruders.iter().copied().chain(twins).chain(self.locked).chain([self.start, self.end])
+        self.intruders.iter().copied().chain(self.locked).chain([self.start, self.end])
     }
 }
 
@@ -92,29 +88,7 @@ pub(super) fn suspects(accesses: &[Access], choices: &Choices) -> Vec<Gap> {
         *count += 1;
         *count <= MAX_GAPS_PER_PAIR
     });
-    for gap in &mut gaps {
-        gap.twins = twins(accesses, choices, gap);
-    }
     gaps
-}
-
-fn twins(accesses: &[Access], choices: &Choices, gap: &Gap) -> Vec<Twin> {
-    let Some(own) = gap.locked.map(|locked| &accesses[locked]) else { return Vec::new() };
-    let is_alike = |index: &usize| {
-        let other = &accesses[*index];
-        other.thread != own.thread && other.object == own.object && other.site == own.site
-    };
-    let twin = |locked: usize| {
-        let thread = accesses[locked].thread;
-        let mut later = accesses[locked..].iter().filter(|it| it.thread == thread);
-        let unlock = later.find(|it| it.kind == ActionKind::Unlock)?.position;
-        let mut end = unlock;
-        end.choices = later.next().map_or(choices.len(), |next| next.position.choices);
-        let overlaps = end.choices > accesses[gap.start].position.choices;
-        overlaps.then(|| Twin { locked, pauses: end.pauses_since(unlock, choices) })
-    };
-    let twins = (0..gap.end).rev().filter(is_alike).take(MAX_TWINS).filter_map(twin);
-    twins.filter(|twin| !twin.pauses.is_empty()).collect()
 }
 
 fn between(accesses: &[Access], choices: &Choices, start: usize, end: usize) -> Option<Gap> {
@@ -159,13 +133,5 @@ fn between(accesses: &[Access], choices: &Choices, start: usize, end: usize) -> 
         }
         _ => None,
     };
-    Some(Gap {
-        locked,
-        start,
-        intruders,
-        end,
-        pauses,
-        later_choices: last.position.choices,
-        twins: Vec::new(),
-    })
+    Some(Gap { locked, start, intruders, end, pauses, later_choices: last.position.choices })
 }

@@ -55,14 +55,6 @@ pub(super) fn describe(gap: &Gap, accesses: &[Access], seed: u64) -> Option<Race
     Some(Race { seed, before, meanwhile, after })
 }
 
-/// The pauses of a gap, with those of the twins that have the same callers.
-pub(super) fn pauses_at(gap: &Gap, accesses: &[Access]) -> Vec<usize> {
-    let places = |index: usize| frames(&accesses[index]).into_iter().map(|frame| frame.place);
-    let own: Vec<String> = gap.locked.into_iter().flat_map(places).collect();
-    let twins = gap.twins.iter().filter(|twin| places(twin.locked).eq(own.iter().cloned()));
-    twins.flat_map(|twin| &twin.pauses).chain(&gap.pauses).copied().collect()
-}
-
 fn file_of(frame: &Frame) -> Option<&str> {
     Some(frame.place.rsplit_once(':')?.0)
 }
