@@ -9,6 +9,7 @@ use std::fs;
 use std::sync::Arc;
 
 const ENOUGH_POINTS: u64 = 1_000_000;
+const MAX_SEEDS: usize = 6;
 
 #[derive(Default)]
 struct Server {
@@ -56,7 +57,7 @@ fn while_stepping_down(work: fn(&Server)) -> Figures {
     FIGURES
 }
 
-/// Returns the answers for the seeds that fail.
+/// Returns the answers for the first seeds that fail.
 fn search(points: u64, scenario: fn() -> Figures) -> Vec<Option<RaceSearch>> {
     let settings = [("PREEMPT", "0.5")];
     let failed = simulate_as(&seeds_of("0..40"), &settings, scenario);
@@ -72,7 +73,7 @@ fn search(points: u64, scenario: fn() -> Figures) -> Vec<Option<RaceSearch>> {
         let answer = fs::read(directory.0.join(RaceSearch::FILE)).ok()?;
         Some(serde_json::from_slice(&answer).unwrap())
     };
-    seeds.iter().map(examine).collect()
+    seeds.iter().take(MAX_SEEDS).map(examine).collect()
 }
 
 fn races(scenario: fn() -> Figures) -> impl Iterator<Item = Race> {

@@ -53,7 +53,7 @@ impl Runner<'_> {
         let (seed, length) = match (&run.simulated, run.seed_search.and_then(|it| it.found)) {
             (Some(simulated), _) => (run.seed, simulated.points?),
             (None, Some(seed)) => (seed, 0),
-            (None, None) => return Some(RaceSearch::Unfinished),
+            (None, None) => return run.record_file().map(|_| RaceSearch::Unfinished),
         };
         if length > points / MIN_RUNS {
             return Some(RaceSearch::Unfinished);
