@@ -58,6 +58,8 @@ struct Search<'s> {
     seed: u64,
     points_left: u64,
     time_limit: Duration,
+    /// The causes of the given failure, and of those that took its place.
+    causes: SortedSet<String>,
 }
 
 struct Trial {
@@ -105,7 +107,14 @@ fn along(choices: &Choices) -> Option<Replay> {
 pub(super) fn search(test: &Test, request: &TestRequest, seed: u64, follow: Option<Replay>) {
     accesses::listen();
     let points_left = request.race_points.unwrap_or_default();
-    let mut search = Search { test, request, seed, points_left, time_limit: test.limits.time };
+    let mut search = Search {
+        test,
+        request,
+        seed,
+        points_left,
+        time_limit: test.limits.time,
+        causes: SortedSet::new(),
+    };
     let answer = match search.find(follow) {
         Ok(None) => return,
         Ok(Some(race)) => RaceSearch::Found(Box::new(race)),
@@ -126,6 +135,7 @@ impl Search<'_> {
         {
             return Ok(None);
         }
+        self.causes.extend(given.failure.clone());
         let Some(original) = self.observe(&given)? else { return Ok(None) };
         let mut round = self.try_gaps(&original, &given)?;
         // Without one pause, another thread may lose the same race. Its gap shows only in that run.
@@ -135,7 +145,7 @@ impl Search<'_> {
             round = self.try_gaps(&observed, &given)?;
         }
         let Round::Proven(proven) = round else { return Ok(None) };
-        if self.fails_without_pauses(&given)? {
+        if self.fails_without_pauses()? {
             return Ok(None);
         }
         Ok(original.race_like(&proven))
@@ -168,7 +178,9 @@ impl Search<'_> {
             let Some(race) = lines::describe(gap, accesses, self.seed) else { continue };
             let rest = choices.retain(|it| !needless.contains(&it) && !gap.pauses.contains(&it));
             let without = self.simulate(self.seed, along(&rest), None)?;
-            if without.failure == given.failure {
+            // One race may violate several invariants.
+            if without.failure.is_some() {
+                self.causes.extend(without.failure.clone());
                 needless.extend(gap.pauses.iter().copied());
                 round = Round::StillFails(without);
             } else if self.decides_variants(gap, choices, &needless)?
@@ -250,10 +262,11 @@ impl Search<'_> {
         Ok(false)
     }
 
-    fn fails_without_pauses(&mut self, given: &Trial) -> Result<bool, OutOfWork> {
-        for step in 1..=OTHER_SEEDS {
+    fn fails_without_pauses(&mut self) -> Result<bool, OutOfWork> {
+        for step in 0..=OTHER_SEEDS {
             let seed = self.seed.wrapping_add(step);
-            if self.failure_with(seed, Choices::default())? == given.failure {
+            let failure = self.failure_with(seed, Choices::default())?;
+            if failure.is_some_and(|cause| self.causes.contains(&cause)) {
                 return Ok(true);
             }
         }
