@@ -86,7 +86,7 @@ fn finish_part(
             tracked::FILE
         ));
     }
-    print(&next::experiments(course, part));
+    print(&next::lessons(course, part));
     if let Some(run) = next::real_run(course, part) {
         print(&run.offer());
     }

@@ -1,8 +1,10 @@
 //! `lab next`: shows the learner's progress, and what to do next.
 
+mod lessons;
 mod real_run;
 mod step_advice;
 
+pub use lessons::lessons;
 pub use real_run::RealRun;
 pub use step_advice::{describe_failure, step_of_test};
 
@@ -61,7 +63,7 @@ pub fn next(course: &Course, position: &Position) -> String {
         text += &(paragraph("also", &what) + &ways(&[(&clippy, &effect)]));
     }
     if has_passed {
-        text += &experiments(course, position.part);
+        text += &lessons(course, position.part);
     }
     if position.need == Need::Nothing {
         text.extend(real_run(course, position.part).map(RealRun::offer));
@@ -123,21 +125,6 @@ fn unfinished_below(course: &Course, part: &Part, open: &[Task]) -> String {
         "{name} 建立在 {skipped} 之上，而后者还有未完成的任务；在 watch 里按 g 可以列出各个部分"
     );
     paragraph("note", &note)
-}
-
-/// Offers the experiments of a part, and its films if it has any.
-pub fn experiments(course: &Course, part: &Part) -> String {
-    let page = path_of_page(part);
-    let what = say!(
-        "optional: see what the rules prevent, with \"Break it\" in {page}",
-        "可选：看看这些规则防止了什么，见 {page} 的“故意改错”"
-    );
-    let Some(first) = course.examples(part).and_then(|films| films.tests.first()) else {
-        return paragraph("also", &what);
-    };
-    let command = format!("{MAKE} picture TEST={}", first.name);
-    paragraph("also", &what)
-        + &ways(&[(&command, &say!("draws a run of your code", "画出你的代码的一次运行"))])
 }
 
 fn path_of_page(part: &Part) -> String {
