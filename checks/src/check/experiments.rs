@@ -1,4 +1,4 @@
-//! The step `experiments`: does what "Break it" on each part's page tells a learner to do.
+//! The step `experiments`: does what "Break it" on each page tells a learner to do.
 //!
 //! The code is a learner's at the end of that part, so later parts are still open. It must pass the
 //! page's command, and show the harm once the rule is taken out. The step also runs the page's
@@ -44,8 +44,10 @@ pub fn run_experiments(check: &CheckRun) -> Result<(), Problem> {
             results
                 .extend(lesson.experiments.iter().map(|experiment| run_intact(&tree, experiment)));
             for experiment in &lesson.experiments {
-                tree.sources = experiment.break_rule(&stage.sources, solution)?;
-                results.push(run_broken(&tree, experiment));
+                for (run, sources) in experiment.break_rule(&stage.sources, solution)? {
+                    tree.sources = sources;
+                    results.push(run_broken(&tree, run));
+                }
             }
             for result in results {
                 match result {
