@@ -11,7 +11,7 @@ pub enum RaceSearch {
 }
 
 impl RaceSearch {
-    /// The file beside its outcome in which a test's process leaves this. Without evidence of a
+    /// A test's process writes the result of its search to this file. Without evidence of a
     /// race, there is no file.
     pub const FILE: &str = "race.json";
 }

@@ -82,7 +82,7 @@ fn on_action(action: Action) {
 fn with_accesses(change: impl FnOnce(&mut Accesses)) {
     off_the_record(|| {
         let context = RunContext::current();
-        // The list is locked while a view runs, whose own actions are no part of the run.
+        // The list is locked while a view runs, whose own actions are not part of the run.
         if let Some(mut accesses) = context.accesses.as_ref().and_then(|it| it.try_lock()) {
             change(&mut accesses);
         }

@@ -17,8 +17,8 @@ use crate::run::simulate::LoggedRun;
 use crate::select::{SelectedTest, select};
 use crate::session::{BuildOutput, Session};
 use course::{
-    ChoicesFile, Course, Divergence, MAKE, Run, RunSize, RunVerdict, Seeds, ShrinkResult,
-    TestRequest,
+    ChoicesFile, Course, Divergence, MAKE, RaceSearch, Run, RunSize, RunVerdict, Seeds,
+    ShrinkResult, TestRequest,
 };
 use std::fs;
 use std::io;
@@ -91,9 +91,24 @@ impl ShrinkSearch<'_> {
         };
         let kept = self.keep(&run, &found, shrunk)?;
         let Some((mut smaller, shrunk)) = kept else { return Ok(None) };
+        let on_race = self.find_race(&mut smaller);
+        Ok(Some(self.report(&smaller, &shrunk, on_race)))
+    }
+
+    /// Adds its race to a run. Without one, returns how the search has ended.
+    fn find_race(&self, run: &mut Run) -> Option<&'static str> {
+        const UNFINISHED: &str = "the search for a race did not finish";
+        eprintln!("checking whether the failure needs a paused thread");
         let runner = self.session.runner(self.built);
-        smaller.race = runner.find_race_thoroughly(&self.selected, &smaller, self.built.profile);
-        Ok(Some(self.report(&smaller, &shrunk)))
+        match runner.find_race_thoroughly(&self.selected, run, self.built.profile) {
+            Some(RaceSearch::Unfinished) => Some(UNFINISHED),
+            None if self.session.interrupt.signal().is_some() => Some(UNFINISHED),
+            None => Some("found no evidence of a race, which does not rule one out"),
+            found => {
+                run.race = found;
+                None
+            }
+        }
     }
 
     /// Starts a test process that searches for a smaller run, and prints its progress.
@@ -153,7 +168,7 @@ impl ShrinkSearch<'_> {
     }
 
     /// Reports the failure of the smaller run, then how that run differs from the original.
-    fn report(&self, smaller: &Run, shrunk: &ShrinkResult) -> String {
+    fn report(&self, smaller: &Run, shrunk: &ShrinkResult, on_race: Option<&str>) -> String {
         let (selected, width) = (&self.selected, terminal::width());
         let failure = Failure { selected, run: smaller, also: &[], step: None };
         let mut lines = Lines::new(width);
@@ -169,6 +184,9 @@ impl ShrinkSearch<'_> {
         }
         if let Some(passes) = passing_run_line(shrunk) {
             lines.add("passes", &passes);
+        }
+        if let Some(text) = on_race {
+            lines.add("pauses", text);
         }
         let screen = terminal::screen_of_failure();
         // The schedule may be long, so it comes first.

@@ -246,7 +246,7 @@ impl Evidence<'_> {
                 _ if own == Some(NoteId::Other) && self.has_story() && !is_slow => Need::Never,
                 "steps-follow" => Need::Never,
                 // The rows of a race show the transition that matters.
-                "other-departure" if self.has_race() => Need::Never,
+                "other-departure" if self.has_race() => continue,
                 "view-missing" => Need::IfRoom,
                 _ if self.has_wrong_step() => Need::IfRoom,
                 _ => Need::Helpful,

@@ -15,7 +15,7 @@ const OPTIMIZED_POINTS: u64 = 5_000_000;
 /// `lab shrink` does this many times as much.
 const THOROUGH_FACTOR: u64 = 10;
 
-/// A search does not begin unless its work is enough for this many runs.
+/// A search does not begin unless its budget is enough for this many runs.
 const MIN_RUNS: u64 = 10;
 
 impl Runner<'_> {
@@ -36,9 +36,7 @@ impl Runner<'_> {
         run: &Run,
         profile: Profile,
     ) -> Option<RaceSearch> {
-        let search = self.find_race_within(selected, run, THOROUGH_FACTOR * points_for(profile));
-        // No other command would do more.
-        search.filter(|search| *search != RaceSearch::Unfinished)
+        self.find_race_within(selected, run, THOROUGH_FACTOR * points_for(profile))
     }
 
     fn find_race_within(
