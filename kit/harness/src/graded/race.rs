@@ -6,7 +6,7 @@
 //! 1. The seed does not fail like this if no thread is paused, and neither do other seeds.
 //! 2. The pause lies in a [`Gap`], in which another thread has used the same lock, channel or disk.
 //!    A pause elsewhere only delays a message or a timer, as the network may.
-//! 3. With the pause, most variants of the later schedule fail, so the failure is not a coincidence.
+//! 3. With the pause, most variants of the later schedule fail, so it is not a coincidence.
 //! 4. Without the pause, no variant fails.
 //! 5. The run does not fail if the pause comes before the first lock instead. Otherwise the bug
 //!    needs only a late thread, and holding the lock throughout would not fix it. A thread that
