@@ -57,7 +57,7 @@ pub fn follow_advice(_: &CheckRun) -> Result<(), Problem> {
 
     let keeping_if = |condition: &str| Mutant {
         file: "raft/src/log.rs".into(),
-        old: "if self.agrees_with(index, entry.term) {".into(),
+        old: "if self.has(index, entry.term) {".into(),
         new: format!("if {condition} {{"),
         ..Mutant::default()
     };
