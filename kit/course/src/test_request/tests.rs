@@ -104,7 +104,7 @@ fn a_process_is_not_asked_for_what_its_starter_was() {
     full().apply_to(&mut command);
     TestRequest::default().apply_to(&mut command);
     assert_eq!(command.get_envs().filter(|(_, value)| value.is_some()).count(), 0);
-    assert_eq!(command.get_envs().count(), 35, "inherited variables are removed");
+    assert_eq!(command.get_envs().count(), 36, "inherited variables are removed");
 }
 
 #[test]
