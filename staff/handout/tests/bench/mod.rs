@@ -36,8 +36,13 @@ impl Bench {
         if output.status.success() { Ok(text(&output.stdout)) } else { Err(text(&output.stderr)) }
     }
 
+    /// Leaves out Git's index, which even `git status` may rewrite, depending on the files' times.
+    /// Git's maintenance in the background also creates and removes a lock at any moment.
     pub fn files(&self) -> Tree {
-        let paths = files_below(&self.at(""), Path::is_dir, |_| false).expect("readable");
+        let is_unstable = |path: &Path| {
+            path.ends_with(".git/index") || path.ends_with(".git/objects/maintenance.lock")
+        };
+        let paths = files_below(&self.at(""), Path::is_dir, is_unstable).expect("readable");
         tree::read(&self.at(""), paths).expect("readable")
     }
 
@@ -50,6 +55,9 @@ impl Bench {
         let before = self.files();
         let said = self.make(target, settings).expect_err("it is refused");
         assert!(said.contains(why), "{said}");
-        assert!(self.files() == before, "a file has changed");
+        let after = self.files();
+        let mut paths = before.keys().chain(after.keys());
+        let changed = paths.find(|path| before.get(*path) != after.get(*path));
+        assert_eq!(changed, None, "a file has changed");
     }
 }
