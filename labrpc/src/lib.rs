@@ -91,6 +91,8 @@ mod network;
 mod record;
 mod remote;
 mod server;
+#[doc(hidden)]
+pub mod step_test;
 pub mod tcp;
 mod transport;
 pub mod view;
