@@ -11,6 +11,7 @@
 #![forbid(unsafe_code)]
 
 mod allow_list;
+mod asides;
 mod bare;
 pub mod build;
 pub mod capture;

@@ -8,7 +8,7 @@
 
 use super::marks::{MarkedSource, first_mark, first_mark_in_non_rust};
 use super::through::{Style, Through};
-use super::{allow_list, bare, editions, guide, kit_tests, manifests, table};
+use super::{allow_list, asides, bare, editions, guide, kit_tests, manifests, table};
 use crate::files::{about, files_below};
 use course::student_crates;
 use std::cell::RefCell;
@@ -20,7 +20,7 @@ use upgrade::Vendor;
 
 /// The paths that are not handed out. Marked code, the kit's own tests and hidden files are
 /// left out as well.
-const LEFT_OUT: [&str; 21] = [
+const LEFT_OUT: [&str; 20] = [
     "CHANGELOG.md",
     "CONTRIBUTING.md",
     "checks",
@@ -32,7 +32,6 @@ const LEFT_OUT: [&str; 21] = [
     "docs/for-staff.md",
     "docs/grading.md",
     "docs/performance.md",
-    "docs/pictures/figure-8.webp",
     "docs/zoo",
     "docs/zoo.md",
     "editions",
@@ -109,6 +108,7 @@ pub fn handed_out(workspace: &Path, files: Tree, through: &Through) -> Result<Tr
     kit_tests::remove_kit_tests(&mut tree)?;
     tree.extend(strip_open_solutions(&sources, through)?);
     guide::make_guide(&mut tree)?;
+    asides::choose_asides(&mut tree, through)?;
     table::replace_table(&mut tree)?;
     if through.style == Style::Bare {
         tree = bare::make_bare(workspace, &tree, through)?;
