@@ -1,10 +1,10 @@
-//! The page of each part teaches in the same order, and folds the answer to each question.
+//! The page of each part teaches in the same order, and folds its hints and its answers.
 
 use checks::tree::{Source, assert_tidy, sources};
 
 /// The marks below the headings, in the order of the page.
-const SECTIONS: [&str; 9] =
-    ["problem", "read", "example", "task", "steps", "experiments", "questions", "hints", "tests"];
+const SECTIONS: [&str; 8] =
+    ["problem", "read", "example", "task", "steps", "experiments", "questions", "tests"];
 
 #[test]
 fn each_part_has_a_drawing_an_example_experiments_and_questions() {
@@ -25,16 +25,19 @@ fn fault_in(page: &str) -> Option<String> {
     if !marks.filter(|mark| SECTIONS.contains(mark)).eq(SECTIONS) {
         return Some(format!("the sections need these marks, in this order: {SECTIONS:?}"));
     }
+    if !course::section(page, "hints").is_empty() {
+        return Some(String::from("each hint belongs under its step"));
+    }
     let count = |id, text| course::section(page, id).join("\n").matches(text).count();
     if count("problem", "```text") + count("problem", "![") == 0 {
         return Some(String::from("the problem needs a drawing"));
     }
-    let lacks_answers = |id: &&'static str| {
+    let lacks_folds = |id: &&'static str| {
         let points = course::points(page, id).len();
         points == 0 || count(id, "<details>") != points || count(id, "</details>") != points
     };
-    let id = ["experiments", "questions"].into_iter().find(lacks_answers)?;
-    Some(format!("the section {id} needs numbered points, each with one folded answer"))
+    let id = ["steps", "experiments", "questions"].into_iter().find(lacks_folds)?;
+    Some(format!("the section {id} needs numbered points, each with one fold"))
 }
 
 #[test]

@@ -12,6 +12,7 @@ mod commands;
 mod crate_table;
 mod english;
 mod features;
+mod hints;
 mod layers;
 mod leftovers;
 mod lengths;

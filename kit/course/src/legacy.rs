@@ -4,6 +4,7 @@
 
 mod steps;
 
+pub(crate) use steps::split_hint_numbers;
 pub use steps::steps_on;
 
 use crate::{

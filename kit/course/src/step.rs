@@ -14,7 +14,7 @@ pub struct StepRow {
     pub tasks: Vec<String>,
     /// The graded tests that must pass before the step is done.
     pub tests: Vec<String>,
-    /// The numbers of the page's hints that help with the step.
+    /// In an older table: the numbers of the page's hints that help with the step.
     pub hints: Vec<usize>,
 }
 

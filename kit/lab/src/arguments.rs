@@ -155,6 +155,8 @@ pub struct ExplainArguments {
 pub struct Place {
     pub part: Option<String>,
     pub step: Option<usize>,
+    /// The unit test of the step that the learner has named.
+    pub unit_test: Option<String>,
     /// Whether the part is meant, and not its current step.
     pub is_whole_part: bool,
 }

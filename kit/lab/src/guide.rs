@@ -1,9 +1,9 @@
 //! Finds the passages of a part's page that `lab hint` prints. They are marked with ids in HTML
 //! comments, which readers do not see and which are the same in every language.
 //!
-//! A heading is followed by the id of its section, such as `<!-- hints -->`.
+//! A heading is followed by the id of its section, such as `<!-- steps -->`.
 
-use course::{Part, Point, StepRow, edition};
+use course::{Hint, Part, Point, StepRow, edition};
 use explain::Language;
 
 #[derive(Debug)]
@@ -72,15 +72,46 @@ impl Page {
         rows.into_iter().find(|row| row.cells[0].contains(&format!("`{test}`")))
     }
 
-    /// Returns the numbered points of a section, each as one line.
-    pub fn points(&self, section: &str) -> Vec<String> {
-        let points = course::points(&self.text, section);
-        points.iter().map(|point| strip_markdown(&point.text)).collect()
+    pub fn hints(&self) -> Vec<Hint> {
+        Hint::all_on(&self.text)
+    }
+
+    /// Returns the hints that name a test of a step, and then the step's others. If no hint names
+    /// the test, all are in the first list.
+    pub fn hints_of_step(&self, step: &StepRow, test: Option<&str>) -> (Vec<Hint>, Vec<Hint>) {
+        let is_about_test = |hint: &Hint| test.is_some_and(|test| hint.is_about(test));
+        let mut hints = self.hints();
+        hints.sort_by_key(|hint| hint.step != Some(step.number));
+        let (first, mut others): (Vec<Hint>, Vec<Hint>) =
+            hints.into_iter().partition(is_about_test);
+        others.retain(|hint| hint.helps_with(step.number) || hint.is_among(&step.hints));
+        if first.is_empty() { (others, Vec::new()) } else { (first, others) }
+    }
+
+    /// Returns the sections on the rule that a test of a step checks, or else those of the step.
+    pub fn sections_for(&self, step: &StepRow, test: Option<&str>) -> Vec<String> {
+        let (mut hints, _) = self.hints_of_step(step, test);
+        hints.retain(|hint| test.is_some_and(|test| hint.is_about(test)));
+        let sections = self.sections_of_hints(&hints);
+        if sections.is_empty() { self.sections_of_step(step) } else { sections }
+    }
+
+    /// Returns the sections that hints link to. If they have no links, those of their steps count.
+    pub fn sections_of_hints(&self, hints: &[Hint]) -> Vec<String> {
+        let own = self.sections_in(&String::from_iter(hints.iter().map(|it| it.text.as_str())));
+        if !own.is_empty() {
+            return own;
+        }
+        let steps = hints.iter().filter_map(|hint| self.step(hint.step?));
+        self.sections_in(&String::from_iter(steps.map(|step| step.text)))
     }
 
     /// Returns the sections that a step links to, such as `docs/raft.md#snapshots`.
     pub fn sections_of_step(&self, step: &StepRow) -> Vec<String> {
-        let words = self.point("steps", step.number).map(|point| point.text).unwrap_or_default();
+        self.sections_in(&self.step(step.number).unwrap_or_default().text)
+    }
+
+    fn sections_in(&self, words: &str) -> Vec<String> {
         let folder = if self.path.contains("/zh/") { "docs/zh" } else { "docs" };
         let links = words.split("](").skip(1).filter_map(|rest| Some(rest.split_once(')')?.0));
         let mut sections = Vec::new();
@@ -99,15 +130,14 @@ impl Page {
         sections
     }
 
-    /// Returns the point with this number.
-    pub fn point(&self, section: &str, number: usize) -> Option<Point> {
-        course::points(&self.text, section).into_iter().find(|point| point.number == number)
+    fn step(&self, number: usize) -> Option<Point> {
+        course::points(&self.text, "steps").into_iter().find(|point| point.number == number)
     }
 }
 
 /// Returns the words of a step, with its number. If the page lacks them, its places stand in.
 pub fn words_of_step(page: Option<&Page>, step: &StepRow) -> String {
-    match page.and_then(|page| page.point("steps", step.number)) {
+    match page.and_then(|page| page.step(step.number)) {
         Some(point) => strip_markdown(&point.text),
         None => {
             let names = [&step.tasks[..], &step.tests].concat().join(", ");
@@ -125,7 +155,7 @@ pub fn title_of_step(page: Option<&Page>, step: &StepRow) -> String {
 
 /// Removes the Markdown markup from text. Only the text of a link remains.
 pub fn strip_markdown(text: &str) -> String {
-    let text = text.trim().replace("**", "");
+    let text = without_comments(text).trim().replace("**", "");
     let mut plain = String::new();
     let mut rest = text.as_str();
     while let Some((before, link)) = rest.split_once('[') {
@@ -144,6 +174,12 @@ pub fn strip_markdown(text: &str) -> String {
     plain + rest
 }
 
+fn without_comments(text: &str) -> String {
+    let mut pieces = text.split("<!--");
+    let first = pieces.next().unwrap_or_default().to_owned();
+    pieces.fold(first, |kept, piece| kept + piece.split_once("-->").map_or(piece, |it| it.1))
+}
+
 #[test]
 fn each_page_has_the_hints_that_mistakes_name_in_both_languages() {
     let course = course::Course::load();
@@ -155,20 +191,13 @@ fn each_page_has_the_hints_that_mistakes_name_in_both_languages() {
                 let cells = page.row_of_test(part, &test.name).map_or(0, |row| row.cells.len());
                 assert!(cells >= 3, "{} does not explain {}", page.path, test.name);
             }
-            let hints = page.points("hints").len();
-            assert!(!page.points("steps").is_empty() && hints >= 3, "{}", page.path);
+            let hints = page.hints();
             let own = catalogue.mistakes().filter(|(_, mistake)| mistake.part == page.part);
             for (id, mistake) in own {
-                assert!(mistake.hints.iter().all(|number| (1..=hints).contains(number)), "{id}");
+                let exists = |number| hints.iter().any(|hint| hint.numbers.contains(number));
+                assert!(mistake.hints.iter().all(exists), "{}: {id}", page.path);
             }
-            let steps = course::legacy::steps_on(&page.text);
-            for StepRow { number, hints: numbers, .. } in &steps {
-                let point = page.point("steps", *number).expect("the steps are in order");
-                assert!(!point.note.is_empty(), "{}, step {number}", page.path);
-                assert!(numbers.iter().all(|number| (1..=hints).contains(number)), "{}", page.path);
-            }
-            let of_steps: Vec<Vec<usize>> = steps.into_iter().map(|step| step.hints).collect();
-            (hints, of_steps)
+            Vec::from_iter(hints.into_iter().map(|hint| (hint.step, hint.numbers, hint.tests)))
         });
         assert_eq!(english, chinese, "{}", part.name);
     }
@@ -189,7 +218,7 @@ fn each_step_names_a_section_and_each_hint_stands_alone() {
             }
             let rows = ["tests", "tests-beyond"].into_iter().flat_map(|id| page.rows(id));
             let mut hints: Vec<String> = rows.flat_map(|row| row.cells).collect();
-            hints.extend(page.points("hints"));
+            hints.extend(page.hints().into_iter().map(|hint| hint.text));
             hints.retain(refers_back);
             assert!(hints.is_empty(), "{}: {hints:?}", page.path);
         }
@@ -203,6 +232,28 @@ fn marks_of_markdown_are_left_out() {
         "See the paper (5.2), `log[i]`"
     );
     assert_eq!(strip_markdown("[one](a) and [two](b)"), "one and two");
+    assert_eq!(strip_markdown("a <!-- guided -->b<!-- /guided --> <!-- hint 1 -->"), "a b");
+}
+
+#[test]
+fn a_test_chooses_its_hints_and_their_reading() {
+    let text = "<!-- steps -->\n1. [A](a.md)\n   - One <!-- hint 5: step_2_early -->\n\
+                2. [B](b.md)\n   - Two\n   - [Three](c.md) <!-- hint: step_2_own -->\n3. C\n";
+    let page = Page { path: "docs/2a.md".into(), part: "2A".into(), text: text.into() };
+    let texts = |hints: Vec<Hint>| Vec::from_iter(hints.iter().map(|it| strip_markdown(&it.text)));
+    let step = StepRow { number: 2, ..StepRow::default() };
+    for (test, expected, section) in [
+        (Some("step_2_own"), ["Three", "Two One"], "docs/c.md"),
+        (Some("step_2_early"), ["One", "Two Three"], "docs/a.md"),
+        (Some("step_2_of_the_learner"), ["Two Three One", ""], "docs/b.md"),
+        (None, ["Two Three One", ""], "docs/b.md"),
+    ] {
+        let (first, later) = page.hints_of_step(&step, test);
+        assert_eq!([first, later].map(|hints| texts(hints).join(" ")), expected);
+        assert_eq!(page.sections_for(&step, test), [section]);
+    }
+    let of_older_table = StepRow { number: 3, hints: vec![5], ..StepRow::default() };
+    assert_eq!(texts(page.hints_of_step(&of_older_table, None).0), ["One"]);
 }
 
 #[test]

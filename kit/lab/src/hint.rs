@@ -5,20 +5,21 @@
 use crate::arguments::Place;
 use crate::exit::{CommandError, Exit};
 use crate::findings::{KeptRun, run_in};
-use crate::guide::{Page, words_of_step};
+use crate::guide::{Page, strip_markdown, words_of_step};
 use crate::kept_runs;
 use crate::language::language_of_user;
 use crate::next::describe_failure;
-use crate::position::{current_part, current_step, failed_test};
+use crate::position::{current_part, current_step, failed_test, failure_in_step};
 use crate::progress::Progress;
 use crate::report::terminal;
 use crate::run::artifacts::OUTCOME_FILE;
+use crate::run::unit_tests::UnitFailure;
 use crate::select::{SelectedTest, part_named, parts_of, select};
 use crate::sources::save_times;
 use crate::steps::{check_number, is_reached, with_tasks};
 use crate::tasks::{Task, open};
 use crate::text::{printable, wrapped};
-use course::{Cause, CauseKind, Course, MAKE, Part, Run, RunVerdict, Test, root};
+use course::{Cause, CauseKind, Course, Hint, MAKE, Part, Run, RunVerdict, Test, root};
 use explain::Language;
 use std::slice::from_ref;
 use textwrap::core::display_width;
@@ -39,7 +40,10 @@ pub fn of(
     let part = place.part_in(course)?.unwrap_or_else(|| current_part(course));
     if let Some(number) = place.step {
         check_number(part, number)?;
-        return Ok(step::hint(part, number, level, language_of_user()));
+        if let Some(test) = &place.unit_test {
+            return Ok(step::hint(part, number, Some(test), level, language_of_user()));
+        }
+        return Ok(of_step(part, number, failure_in_step(part, number)?.as_ref(), level));
     }
     // A learner who has turned to a part on request has left the other failures behind.
     let is_in_part = |test: &str| course.test(test).is_some_and(|(its, _)| its.key == part.key);
@@ -53,16 +57,30 @@ pub fn of(
         if let Some(test) = current.graded_test.filter(|it| progress.failure_of(it).is_some()) {
             return of_tests(course, &[test], level);
         }
-        let failure = current.failure.filter(|_| level == 1);
-        let failure = failure.map(|it| describe_failure(&it) + "\n").unwrap_or_default();
         let part = part_named(course, &current.part)?;
         check_number(part, current.number)?;
-        return Ok(failure + &step::hint(part, current.number, level, language_of_user()));
+        return Ok(of_step(part, current.number, current.failure.as_ref(), level));
     }
     let latest = kept_runs::latest_test_and_run().map(|(test, _)| test);
     let latest = latest.filter(|test| is_meant(test) && progress.failure_of(test).is_some());
     let test = latest.as_deref().or(failed_test(course, part, &progress));
     of_tests(course, &[test.unwrap_or(&part.tests[0].name).to_owned()], level)
+}
+
+/// The hints are about the step's failed unit test, or else about its failed graded test.
+fn of_step(part: &Part, number: usize, failure: Option<&UnitFailure>, level: u32) -> String {
+    let progress = Progress::kept();
+    let row = &part.steps()[number - 1];
+    let graded = row
+        .tests
+        .iter()
+        .find(|test| progress.failure_of(test).is_some_and(|cause| cause.value("task").is_none()));
+    let test = failure.map(|failure| &failure.test).or(graded).map(String::as_str);
+    let hints = step::hint(part, number, test, level, language_of_user());
+    match failure {
+        Some(failure) if level == 1 => format!("{}\n{hints}", describe_failure(failure)),
+        _ => hints,
+    }
 }
 
 /// Returns the test whose report the learner has just seen, unless it only reached an open task.
@@ -109,7 +127,10 @@ fn hint(
             let shows = language.choose("shows the hints of this part", "显示这一部分的提示");
             (text, command(2, shows))
         }
-        2 => (hints(page), command(3, language.choose("shows common mistakes", "显示常见错误"))),
+        2 => (
+            all_hints(page, Some(name)),
+            command(3, language.choose("shows common mistakes", "显示常见错误")),
+        ),
         _ => {
             let text = match last_failure(name, progress) {
                 Some(kept) => explained(course, name, &kept, &pages, language),
@@ -160,8 +181,21 @@ fn steps(course: &Course, failure: &Cause, open: &[Task], language: Language) ->
     text
 }
 
-fn hints(page: &Page) -> String {
-    page.points("hints").iter().map(|point| paragraph("", point)).collect()
+/// Lists the hints of a part, beginning with those about a test.
+fn all_hints(page: &Page, test: Option<&str>) -> String {
+    let mut hints = page.hints();
+    hints.sort_by_key(|hint| !test.is_some_and(|test| hint.is_about(test)));
+    hints.iter().map(|hint| paragraph(" - ", &strip_markdown(&hint.text))).collect()
+}
+
+fn hint_rows<'h>(hints: impl IntoIterator<Item = &'h Hint>, language: Language) -> String {
+    let label = language.choose("hint     ", "提示     ");
+    hints.into_iter().map(|hint| paragraph(label, &strip_markdown(&hint.text))).collect()
+}
+
+fn reading_rows(sections: &[String], language: Language) -> String {
+    let label = language.choose("read     ", "阅读     ");
+    sections.iter().map(|section| paragraph(label, section)).collect()
 }
 
 /// Returns the last failure of this test: its kept run, or else only its cause.
@@ -201,6 +235,22 @@ fn about_failure(
     paragraph(language.choose("failed   ", "失败     "), &printable(&cause.headline))
         + "\n"
         + &mistakes::explain(&findings, &nearest, pages, language)
+        + &advice_on_test(test, &mistakes::listed(&findings, &nearest), pages, language)
+}
+
+/// Returns the reading for the hints that the listed mistakes cite. If they cite none, the hints
+/// that name the test stand in.
+fn advice_on_test(test: &str, listed: &[&str], pages: &[Page], language: Language) -> String {
+    for page in pages {
+        let cited = mistakes::cited_on(page, listed);
+        if !cited.is_empty() {
+            return reading_rows(&page.sections_of_hints(&cited), language);
+        }
+    }
+    let Some(page) = pages.first() else { return String::new() };
+    let mut hints = page.hints();
+    hints.retain(|hint| hint.is_about(test));
+    hint_rows(&hints, language) + &reading_rows(&page.sections_of_hints(&hints), language)
 }
 
 fn explained(

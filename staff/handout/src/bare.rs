@@ -1,5 +1,7 @@
 //! Turns a guided handout into a bare one, for students who design their own solution.
 
+mod hints;
+
 use super::editions;
 use super::through::Through;
 use super::tree::{Tree, read_crates, with_crates};
@@ -37,7 +39,9 @@ pub fn is_page_of(part: &Part, path: &Path) -> bool {
 pub fn remove_steps(tree: &mut Tree, part: &Part) {
     for (path, text) in tree {
         if is_page_of(part, path) {
-            *text = without_steps(&String::from_utf8_lossy(text)).into_bytes();
+            let page = String::from_utf8_lossy(text);
+            let hints = hints::section_for(&page, path.starts_with("docs/zh"));
+            *text = replace_steps(&page, &hints).into_bytes();
         } else if path == Path::new(TABLE) {
             *text = without_step_rows(&String::from_utf8_lossy(text), part).into_bytes();
         }
@@ -62,10 +66,10 @@ fn without_step_rows(table: &str, part: &Part) -> String {
     kept.join("\n[[")
 }
 
-fn without_steps(page: &str) -> String {
+fn replace_steps(page: &str, section: &str) -> String {
     let Some((before, after)) = page.split_once(STEPS) else { return page.to_owned() };
     let heading = before.rfind("\n## ").unwrap_or(0);
-    page[..heading].to_owned() + after.find("\n## ").map_or("", |next| &after[next..])
+    page[..heading].to_owned() + section + after.find("\n## ").map_or("", |next| &after[next..])
 }
 
 #[cfg(test)]
@@ -86,8 +90,8 @@ mod tests {
     #[test]
     fn only_the_section_with_the_steps_is_removed() {
         let page = "# A\n\n## B\nb\n\n## C\n<!-- steps -->\n1. c\n### D\nd\n";
-        assert_eq!(without_steps(page), "# A\n\n## B\nb\n");
-        assert_eq!(without_steps(&format!("{page}\n## E\ne\n")), "# A\n\n## B\nb\n\n## E\ne\n");
+        assert_eq!(replace_steps(page, ""), "# A\n\n## B\nb\n");
+        assert_eq!(replace_steps(&format!("{page}\n## E\ne\n"), ""), "# A\n\n## B\nb\n\n## E\ne\n");
     }
 
     #[test]
@@ -99,6 +103,12 @@ mod tests {
         for (path, text) in tree.iter().filter(|(path, _)| path.starts_with("docs")) {
             let has_steps = String::from_utf8_lossy(text).contains(STEPS);
             assert!(!has_steps, "{}", path.display());
+        }
+        for part in &Course::load().parts {
+            for (path, page) in tree.iter().filter(|(path, _)| is_page_of(part, path)) {
+                let hints = course::Hint::all_on(&String::from_utf8_lossy(page));
+                assert!(!hints.is_empty(), "{} has lost its hints", path.display());
+            }
         }
     }
 

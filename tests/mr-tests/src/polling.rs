@@ -32,7 +32,7 @@ impl Polling {
             let at = place.as_ref().map(|place| format!(" at {place}")).unwrap_or_default();
             let text = format!(
                 "many RPCs: a worker made {CALLS} calls in {} ms{at}, and did nothing else. Does \
-                 it ask for a task without a pause? That makes the tests slow (1A, hint 8)",
+                 it ask for a task without a pause? That makes the tests slow",
                 time.as_millis()
             );
             Note::new(NoteId::ManyRpcs, text).at(place)

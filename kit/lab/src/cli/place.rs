@@ -5,7 +5,12 @@ use crate::arguments::Place;
 use course::{Call, settings};
 
 fn place(call: &Call) -> Place {
-    Place { part: call.get(settings::PART), step: call.get(settings::STEP), is_whole_part: false }
+    Place {
+        part: call.get(settings::PART),
+        step: call.get(settings::STEP),
+        unit_test: None,
+        is_whole_part: false,
+    }
 }
 
 pub fn hint(call: &Call) -> Result<Command, String> {
@@ -17,7 +22,7 @@ pub fn hint(call: &Call) -> Result<Command, String> {
             place.part = words.pop();
         } else if let Some((part, step)) = step_of_unit_test(word) {
             place = Place { part: part.or(place.part), step: Some(step), ..place };
-            words.clear();
+            place.unit_test = words.pop().filter(|name| !name.ends_with(&format!("step_{step}")));
         }
     }
     Ok(Command::Hint(words, place, level))

@@ -3,6 +3,7 @@
 use super::paragraph;
 use crate::findings;
 use crate::guide::{Page, strip_markdown};
+use course::Hint;
 use explain::catalogue::{Catalogue, Symptom};
 use explain::{Finding, Kind, Language, Possibility};
 use textwrap::core::display_width;
@@ -17,11 +18,8 @@ pub fn explain(
     pages: &[Page],
     language: Language,
 ) -> String {
-    let about_cause = findings
-        .iter()
-        .filter(|finding| finding.kind < Kind::Suspect || finding.id == "other-departure");
     let mut blocks: Vec<String> =
-        about_cause.map(|finding| format_finding(finding, pages, language)).collect();
+        about_cause(findings).map(|finding| format_finding(finding, pages, language)).collect();
     let heading = language.choose("possible causes", "可能的原因");
     for of_part in possibilities.chunk_by(|one, next| one.symptom.part == next.symptom.part) {
         let rows =
@@ -37,6 +35,24 @@ pub fn explain(
         blocks.push(paragraph("", none));
     }
     blocks.join("\n")
+}
+
+fn about_cause(findings: &[Finding]) -> impl Iterator<Item = &Finding> {
+    findings.iter().filter(|it| it.kind < Kind::Suspect || it.id == "other-departure")
+}
+
+/// Returns the ids of the mistakes that [`explain()`] lists.
+pub fn listed<'a>(findings: &'a [Finding], possibilities: &'a [Possibility]) -> Vec<&'a str> {
+    let found = about_cause(findings).flat_map(|finding| &finding.mistakes);
+    found.chain(possibilities.iter().flat_map(|row| &row.mistakes)).copied().collect()
+}
+
+/// Returns the hints of a page that these mistakes cite.
+pub fn cited_on(page: &Page, ids: &[&str]) -> Vec<Hint> {
+    let mistakes = ids.iter().filter_map(|id| Catalogue::get().mistake(id));
+    let of_page = mistakes.filter(|mistake| mistake.part == page.part);
+    let numbers = Vec::from_iter(of_page.flat_map(|mistake| mistake.hints.iter().copied()));
+    page.hints().into_iter().filter(|hint| hint.is_among(&numbers)).collect()
 }
 
 /// Lists all mistakes of a part, for a test that has not failed.
@@ -73,9 +89,8 @@ fn format_mistakes(ids: &[&str], pages: &[Page], language: Language) -> String {
     for mistake in ids.iter().filter_map(|id| Catalogue::get().mistake(id)) {
         text += &labelled(language.choose("may be", "可能是"), &[mistake.with_section(language)]);
         let Some(page) = pages.iter().find(|page| page.part == mistake.part) else { continue };
-        let points = page.points("hints");
-        for point in mistake.hints.iter().filter_map(|number| points.get(number.checked_sub(1)?)) {
-            let hint = format!("{}, {point}", page.part);
+        for hint in page.hints().iter().filter(|hint| hint.is_among(&mistake.hints)) {
+            let hint = format!("{}: {}", page.part, strip_markdown(&hint.text));
             if !hints.contains(&hint) {
                 hints.push(hint);
             }

@@ -2,6 +2,7 @@
 
 use super::{hint, mistakes, pages, steps};
 use crate::findings::KeptRun;
+use crate::guide::{Page, strip_markdown};
 use crate::progress::{Last, Progress};
 use crate::sample::TempDirectory;
 use crate::select::SelectedTest;
@@ -76,6 +77,36 @@ fn explained(test: &str, failure: &Cause, clue: Option<Finding>, language: Langu
     text.replace('`', "").split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
+/// Whether a text contains the hint with this number, however its lines are broken.
+fn quotes(shown: &str, part: &str, number: usize, language: Language) -> bool {
+    let page = Page::translated(Course::load().parts_named(part)[0], language);
+    let hints = page.expect("the guide has a page").hints();
+    let hint = hints.iter().find(|hint| hint.is_among(&[number])).expect("the page has this hint");
+    let letters = |text: &str| text.replace(['`', ' ', '\n'], "");
+    letters(shown).contains(&letters(&strip_markdown(&hint.text)))
+}
+
+#[test]
+fn the_hints_on_other_rules_come_after_those_on_the_failing_test() {
+    let course = Course::load();
+    let test = Some("steps::part_2a::step_6_only_a_log_that_is_up_to_date_gets_the_vote");
+    for language in [English, Chinese] {
+        let shown = |level| super::step::hint(course.first_part(), 6, test, level, language);
+        assert!(shown(1).contains(language.choose("  hint  ", "  提示  ")), "{}", shown(1));
+        assert!(shown(1).contains(language.choose("raft.md#elections", "raft.md#选举")));
+        assert_eq!([1, 2].map(|level| quotes(&shown(level), "2A", 6, language)), [false, true]);
+    }
+}
+
+#[test]
+fn a_graded_test_gets_its_own_hints_if_no_mistake_cites_one() {
+    let course = Course::load();
+    let pages = pages(&course, course.first_part(), English);
+    let shown = |listed| super::advice_on_test("late_votes_beyond_2a", listed, &pages, English);
+    assert!(quotes(&shown(&[]), "2A", 5, English), "{}", shown(&[]));
+    assert!(shown(&["timeout-not-random"]).starts_with("  read  "));
+}
+
 fn finding(kind: Kind, id: &'static str, mistake: &'static str) -> Option<Finding> {
     let seen = sentence!("log-snapshot", index = 7_u64);
     Some(Finding::new(kind, id, seen).with_mistakes([mistake]))
@@ -88,7 +119,7 @@ fn a_clue_comes_first_in_the_language_of_the_user() {
         explained("rejoin_2b", &check(CauseId::FatalSignal), clue, language)
     };
     let english = "clue snapshot to 7 may be nextIndex goes back by too few entries per \
-                   refusal; see section 5.3 hint 2B, 10. Back up";
+                   refusal; see section 5.3 hint 2B: ";
     assert!(shown(English).starts_with(english), "{}", shown(English));
     assert!(shown(Chinese).starts_with("线索 快照到 7 可能是 每次拒绝后"), "{}", shown(Chinese));
 }
@@ -110,10 +141,13 @@ fn stuck_groups_are_not_blamed_on_the_clerk() {
     let waits = check(CauseId::ClerkAnswered);
     let stuck = finding(Kind::Clue, "shard-stuck", "no-entry-of-own-term");
     let shown = explained("unasked_beyond_4b", &waits, stuck, English);
-    assert!(shown.contains("hint 4B, 10. ") && !shown.contains("(3A)"), "{shown}");
+    assert!(quotes(&shown, "4B", 10, English) && !shown.contains("(3A)"), "{shown}");
     // A solution that records no facts on shards gets no such clue.
     let shown = explained("unasked_beyond_4b", &waits, None, English);
-    assert!(shown.starts_with("possible causes (4B):") && shown.contains("4B, 10. "), "{shown}");
+    assert!(
+        shown.starts_with("possible causes (4B):") && quotes(&shown, "4B", 10, English),
+        "{shown}"
+    );
 }
 
 #[test]
@@ -128,10 +162,10 @@ fn the_mistakes_of_earlier_parts_follow_in_both_languages() {
 #[test]
 fn a_row_is_followed_by_the_hints_of_its_own_page() {
     let shown = explained("figure_8_2c", &check(CauseId::CommitsOwnTerm), None, English);
-    assert!(shown.contains("hint 2B, 9. Sort every peer's matchIndex"), "{shown}");
+    assert!(quotes(&shown, "2B", 9, English), "{shown}");
     for language in [English, Chinese] {
         let shown = explained("count_2b", &check(CauseId::TooManyAgreementRpcs), None, language);
-        assert!([2, 3].iter().all(|it| shown.contains(&format!("2B, {it}. "))), "{shown}");
+        assert!([2, 3].iter().all(|it| quotes(&shown, "2B", *it, language)), "{shown}");
     }
 }
 

@@ -1,13 +1,15 @@
 //! The step that a hint or an answer is about.
 
-use super::Position;
+use super::{Position, end_if_interrupted};
 use crate::exit::CommandError;
 use crate::kept_runs;
 use crate::progress::{CurrentStep, Progress, Sighting};
+use crate::run::interrupt::Interrupt;
+use crate::run::unit_tests::{UnitFailure, UnitTests};
 use crate::sources::code_of;
-use crate::steps::Verdict;
+use crate::steps::{Verdict, judge, test_prefix, with_tasks};
 use crate::tasks::open;
-use course::{Course, Part, root};
+use course::{Course, Part, edition, root};
 use std::env;
 
 /// The watch sets this variable for the program behind a key. A key means the step that the watch
@@ -33,6 +35,36 @@ pub fn current_step(course: &Course, part: &Part) -> Result<Option<CurrentStep>,
         return Ok(last_known.unwrap_or(by_tasks).map(step));
     }
     Ok(Position::find(course, part)?.current_step())
+}
+
+/// Returns the first unit test that fails in a step, which need not be the current one. This
+/// compiles only if the step has no open tasks, and its verdict on this code is not known.
+pub fn failure_in_step(part: &Part, number: usize) -> Result<Option<UnitFailure>, CommandError> {
+    let progress = Progress::kept();
+    if let Some(seen) = progress.sighting_of(part).filter(|it| it.code == Some(code_of(part))) {
+        let Some(current) = &seen.step else { return Ok(None) };
+        if current.part == part.name && number <= current.number {
+            return Ok(current.failure.clone().filter(|_| number == current.number));
+        }
+    }
+    let open = open(root());
+    let (steps, _) = with_tasks(part, &open);
+    let interrupt = Interrupt::watch()?;
+    let mut verdicts = judge(&steps[number - 1..number], None, |_| {
+        // Code that does not compile still gets the hints of the step.
+        let Ok(tests) = UnitTests::build(part.student_crate(), &interrupt) else {
+            return Vec::new();
+        };
+        let mut results = tests.run(&test_prefix(edition().name_in_files(part), number));
+        let is_at_task = |failure: &UnitFailure| open.iter().any(|task| failure.has_reached(task));
+        results.retain(|result| !result.as_ref().is_some_and(is_at_task));
+        results
+    });
+    end_if_interrupted(&interrupt)?;
+    match verdicts.pop() {
+        Some(Verdict::Fails(failure)) => Ok(Some(failure)),
+        _ => Ok(None),
+    }
 }
 
 impl Position<'_> {
