@@ -93,8 +93,8 @@ fn the_hints_on_other_rules_come_after_those_on_the_failing_test() {
     for language in [English, Chinese] {
         let shown = |level| super::step::hint(course.first_part(), 6, test, level, language);
         assert!(shown(1).contains(language.choose("  hint  ", "  提示  ")), "{}", shown(1));
-        assert!(shown(1).contains(language.choose("raft.md#elections", "raft.md#选举")));
-        assert_eq!([1, 2].map(|level| quotes(&shown(level), "2A", 6, language)), [false, true]);
+        assert!(shown(1).contains(language.choose("raft.md#comparing-logs", "raft.md#比较日志")));
+        assert_eq!([1, 2].map(|level| quotes(&shown(level), "2A", 3, language)), [false, true]);
     }
 }
 
