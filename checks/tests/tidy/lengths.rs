@@ -1,11 +1,16 @@
 //! No line has more than 100 columns, no function more than 70 lines, no file more than 400.
+//! A file of step tests may have 800 lines.
 //! (rustfmt does not break comments and strings. Clippy's limit would apply to students as well.)
 
 use checks::tree::{Source, assert_tidy, sources};
+use std::path::PathBuf;
 
 const COLUMNS: usize = 100;
 const FUNCTION_LINES: usize = 70;
 const FILE_LINES: usize = 400;
+
+/// The step tests of a part share one module, and about half of it is the text of their failures.
+const STEP_TEST_LINES: usize = 800;
 
 #[test]
 fn lines_functions_and_files_are_short() {
@@ -37,7 +42,9 @@ fn too_long(source: &Source) -> Vec<String> {
     }
     // This solution is one file on purpose, like those of many students.
     if is_rust && !source.path.starts_with("staff/zoo/correct/plain-mutex") {
-        add(FILE_LINES, lines.len(), FILE_LINES, "lines", "divide the file");
+        let in_crate: PathBuf = source.path.with_extension("").iter().skip(1).collect();
+        let limit = if in_crate.starts_with("src/steps") { STEP_TEST_LINES } else { FILE_LINES };
+        add(limit, lines.len(), limit, "lines", "divide the file");
     }
     findings
 }
@@ -76,4 +83,7 @@ fn what_is_longer_than_its_limit_is_found() {
     assert_eq!(found("a.rs", function(68)), [lines]);
     assert_tidy(found("a.rs", "fn a();\n".repeat(400)));
     assert_eq!(found("a.rs", "fn a();\n".repeat(401)).len(), 1);
+    assert_tidy(found("raft/src/steps/a.rs", "fn a();\n".repeat(800)));
+    assert_eq!(found("raft/src/steps/a.rs", "fn a();\n".repeat(801)).len(), 1);
+    assert_eq!(found("kit/lab/src/steps.rs", "fn a();\n".repeat(401)).len(), 1);
 }
