@@ -1,17 +1,30 @@
 //! Gives the failures of all step tests one form: the situation, both values, and the harm.
 
 use std::fmt::{Debug, Display};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 /// A situation that a step test has set up, and what goes wrong if a solution mishandles it.
 pub struct Case {
     situation: String,
     harm: String,
+    /// The lines that name a scenario, if there is one.
+    scenario: String,
 }
 
 impl Case {
     /// Both arguments are whole sentences.
     pub fn new(situation: impl Display, harm: impl Display) -> Case {
-        Case { situation: situation.to_string(), harm: harm.to_string() }
+        Case { situation: situation.to_string(), harm: harm.to_string(), scenario: String::new() }
+    }
+
+    /// Names the scenario of the guide that shows the harm, and the part that the scenario needs.
+    #[must_use]
+    pub fn shown_by(self, scenario: &str, part: &str) -> Case {
+        let scenario = format!(
+            "\nscenario: make picture TEST={scenario} SEED=0\n\
+             when:     Once {part} passes, take the rule out and run this to see the harm."
+        );
+        Case { scenario, ..self }
     }
 
     /// Fails the test unless the values are equal. `what` names them, as in "the log".
@@ -33,7 +46,46 @@ impl Case {
     /// Fails the test.
     #[track_caller]
     pub fn fail(&self, yours: impl Display, expected: impl Display) -> ! {
-        let Case { situation, harm } = self;
-        panic!("{situation}\nyours:    {yours}\nexpected: {expected}\nharm:     {harm}")
+        let Case { situation, harm, scenario } = self;
+        panic!("{situation}\nyours:    {yours}\nexpected: {expected}\nharm:     {harm}{scenario}")
     }
+}
+
+/// Calls a solution. If it panics, the test fails with the situation and the panic's message.
+#[track_caller]
+pub fn without_panic<T>(situation: impl Display, call: impl FnOnce() -> T) -> T {
+    match catch_message(call) {
+        Ok(value) => value,
+        Err(message) => {
+            let case = Case::new(situation, "A server crashes when it gets into this situation.");
+            case.fail(format!("a panic: {message}"), "no panic")
+        }
+    }
+}
+
+fn catch_message<T>(call: impl FnOnce() -> T) -> Result<T, String> {
+    catch_unwind(AssertUnwindSafe(call)).map_err(|panic| {
+        let literal = panic.downcast_ref::<&str>().map(ToString::to_string);
+        literal.or(panic.downcast_ref::<String>().cloned()).unwrap_or_default()
+    })
+}
+
+#[test]
+fn a_failure_labels_both_values_and_the_harm() {
+    let case = Case::new("S0 votes.", "Two lead.");
+    case.expect("the term", 2, 2);
+    case.require(true, "this", "that");
+    let message = catch_message(|| case.expect("the term", 1, 2)).unwrap_err();
+    let rows = "yours:    the term is 1\nexpected: the term is 2\nharm:     Two lead.";
+    assert_eq!(message, format!("S0 votes.\n{rows}"));
+    let case = case.shown_by("votes", "9Z");
+    let message = catch_message(|| case.require(false, "this", "that")).unwrap_err();
+    assert!(message.contains("\nscenario: make picture TEST=votes SEED=0\nwhen:     Once 9Z "));
+}
+
+#[test]
+fn a_solutions_panic_keeps_its_message() {
+    assert_eq!(without_panic("S0 votes.", || 7), 7);
+    let message = catch_message(|| without_panic("S0 votes.", || panic!("no vote")));
+    assert!(message.unwrap_err().starts_with("S0 votes.\nyours:    a panic: no vote\n"));
 }
