@@ -12,8 +12,12 @@ mod part_5a;
 
 use std::time::{Duration, Instant};
 
+use labrpc::step_test::{Case, without_panic};
+
 use crate::log::{Entry, Log};
-use crate::message::{AppendEntries, AppendOutcome, RequestVote, RequestVoteReply};
+use crate::message::{
+    AppendEntries, AppendEntriesReply, AppendOutcome, RequestVote, RequestVoteReply,
+};
 use crate::raft::Decision;
 use crate::replication::{Outbound, PeerRequest};
 use crate::state::State;
@@ -59,10 +63,15 @@ fn elected(state: State) -> State {
 fn win_election(mut state: State) -> State {
     let now = Instant::now();
     let term = state.start_election(now).term;
-    for voter in state.me.others(state.servers) {
+    let me = state.me;
+    for voter in me.others(state.servers) {
         state.on_vote_reply(voter, term, &RequestVoteReply { term, granted: true }, now);
     }
-    assert!(state.is_leader(), "a candidate with all votes must lead");
+    let case = Case::new(
+        format!("{me} stands for election, and all other servers vote for it."),
+        "No server becomes leader, so the cluster accepts no commands.",
+    );
+    case.require(state.is_leader(), "it does not lead", "it leads");
     state
 }
 
@@ -108,16 +117,29 @@ fn append_entries_in(outbound: &Outbound) -> Option<AppendEntries> {
     }
 }
 
+/// Returns the first message of a leader without a snapshot.
+fn first_request_in(outbound: &Outbound) -> AppendEntries {
+    let case = Case::new(
+        "A new leader, which has no snapshot, sends its first message to a peer.",
+        "The peer gets a snapshot that does not exist, instead of the leader's entries.",
+    );
+    append_entries_in(outbound).unwrap_or_else(|| case.fail("another request", "an AppendEntries"))
+}
+
 /// Returns the leader's next message to a peer, and advances the clock until it is due.
 fn await_message(leader: &mut State, peer: ServerId, now: &mut Instant) -> Outbound {
+    let case = Case::new(
+        format!("A leader calls `next_message` for {peer} until a message is due."),
+        "A follower that hears no heartbeats starts an election, and deposes a working leader.",
+    );
     for _ in 0..1000 {
         match leader.next_message(peer, *now) {
             Decision::Act(outbound) => return outbound,
             Decision::WaitUntil(due) => *now = due.max(*now + Duration::from_millis(1)),
-            Decision::Wait => panic!("a leader must wait for its next heartbeat, not forever"),
+            Decision::Wait => case.fail("`Wait`, without a deadline", "`WaitUntil`, or a message"),
         }
     }
-    panic!("the leader keeps waiting, and sends nothing")
+    case.fail("`WaitUntil`, 1000 times in a row", "a message when that time has come")
 }
 
 /// Delivers an AppendEntries from S1 with entries of these terms after `previous` (index, term).
@@ -130,12 +152,25 @@ fn receive(
 ) -> AppendOutcome {
     let mut leader = win_election(follower(1, term - 1));
     let heartbeat = await_message(&mut leader, state.me, &mut Instant::now());
-    let mut request = append_entries_in(&heartbeat).expect("a new leader sends a heartbeat");
+    let mut request = first_request_in(&heartbeat);
     request.previous_index = Index(previous.0);
     request.previous_term = Term(previous.1);
     request.entries = entries(previous.0, terms);
     request.leader_commit = Index(commit);
-    state.on_append_entries(request, Instant::now()).outcome
+    handle(state, request, Instant::now()).outcome
+}
+
+/// Calls `on_append_entries`, and describes the request if that panics.
+fn handle(state: &mut State, request: AppendEntries, now: Instant) -> AppendEntriesReply {
+    let previous = (request.previous_index.0, request.previous_term.0);
+    let terms: Vec<u64> = request.entries.iter().map(|entry| entry.term.0).collect();
+    let last = state.log.last();
+    let covered = state.log.snapshot_index();
+    let situation = format!(
+        "A follower's log has its sentinel at index {covered}, and ends at index {last}. It gets \
+         entries of the terms {terms:?}, after the entry (index, term) = {previous:?}."
+    );
+    without_panic(situation, || state.on_append_entries(request, now))
 }
 
 /// Delivers this many of the leader's messages, and their replies. Stops at a message that is not
@@ -145,7 +180,7 @@ fn exchange(leader: &mut State, peer: &mut State, messages: usize) -> Option<Out
     for _ in 0..messages {
         let outbound = await_message(leader, peer.me, &mut now);
         let Some(request) = append_entries_in(&outbound) else { return Some(outbound) };
-        let reply = peer.on_append_entries(request, now);
+        let reply = handle(peer, request, now);
         leader.on_append_reply(peer.me, &outbound.sent, Some(reply), now);
     }
     None

@@ -72,9 +72,13 @@ pub(super) fn start_among_mocks(network: &Network, vote: bool) -> (Raft, Reports
 pub(super) fn send_heartbeat(network: &Network, term: u64) {
     let mut leader = win_election(follower(1, term - 1));
     let heartbeat = await_message(&mut leader, ServerId(0), &mut Instant::now());
-    let request = append_entries_in(&heartbeat).expect("a new leader sends a heartbeat");
+    let request = first_request_in(&heartbeat);
     let reply = ends(network, 1, 3)[0].call(&request);
-    assert!(reply.is_some(), "expected a reply to a heartbeat");
+    let case = Case::new(
+        format!("S0 gets a heartbeat of term {term} over a reliable network."),
+        "A leader that gets no replies cannot commit anything.",
+    );
+    case.require(reply.is_some(), "no reply", "a reply");
 }
 
 /// Returns the mocks that receive this request within the time of two elections.
@@ -98,7 +102,11 @@ pub(super) fn start_command(servers: &[&Raft], command: &'static str) -> Index {
         }
         thread::sleep(ELECTION / 50);
     }
-    panic!("expected a leader that takes a command, but there is none after {:?}", ELECTION * 2)
+    let case = Case::new(
+        "The servers are connected, and a service calls `start` on them for 10 s.",
+        "The cluster executes no commands, although nothing has failed.",
+    );
+    case.fail("`start` always returns `None`", "a leader takes the command")
 }
 
 /// Ends the test if a leader commits only with the help of a thread, such as one that saves its

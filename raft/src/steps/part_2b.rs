@@ -8,6 +8,15 @@ use super::network::{ELECTION, skip_if_a_thread_commits, start_command, start_se
 use super::*;
 use crate::message::{ApplyMsg, Conflict};
 
+const DIVERGES: &str = "Servers can apply different commands at the same index.";
+const DROPS_ENTRIES: &str = "A late request deletes entries that the leader has already counted, \
+    so a committed command can vanish.";
+const LAGS: &str = "The follower does not catch up, and nothing commits while the majority depends \
+    on it.";
+const COMMITS_EARLY: &str =
+    "A command is applied before a majority has it, so the next leader can overwrite it.";
+const NOT_APPLIED: &str = "The follower's service does not get the committed commands.";
+
 /// The log of the leader in figure 7, and those of its followers.
 const FIGURE_7: &[u64] = &[1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
 const FIGURE_7_FOLLOWERS: [&[u64]; 6] = [
@@ -22,17 +31,27 @@ const FIGURE_7_FOLLOWERS: [&[u64]; 6] = [
 /// Returns S0 as the leader of `term`, with entries of these terms and one new command.
 fn leader_with_command(term: u64, terms: &[u64]) -> State {
     let mut leader = elected(follower_with(0, term - 1, terms));
-    leader.propose("new".into()).expect("a leader takes commands");
+    let case = Case::new(
+        format!("S0 leads term {term}, and gets a command."),
+        "The cluster executes no commands.",
+    );
+    case.require(leader.propose("new".into()).is_some(), "`propose` returns `None`", "S0 takes it");
     leader
 }
 
 #[test]
 fn step_1_appended_entries_are_found_by_index() {
     let mut log = Log::new();
-    assert_eq!(log.append(entry(1, 1)), Index(1), "the first entry follows the sentinel");
-    assert_eq!(log.append(entry(2, 3)), Index(2), "`append` returns the index of its entry");
-    assert_eq!(log.entry(Index(1)), &entry(1, 1), "the first entry is at index 1");
-    assert_eq!(log.entry(Index(2)), &entry(2, 3), "the second entry is at index 2");
+    let situation = "Two entries, of terms 1 and 3, are appended to a log that has only its \
+        sentinel at index 0.";
+    let case = Case::new(
+        situation,
+        "A service waits for its command at one index, and gets another command.",
+    );
+    case.expect("the first index", log.append(entry(1, 1)), Index(1));
+    case.expect("the second index", log.append(entry(2, 3)), Index(2));
+    case.expect("entry 1", without_panic(situation, || log.entry(Index(1))), &entry(1, 1));
+    case.expect("entry 2", without_panic(situation, || log.entry(Index(2))), &entry(2, 3));
 }
 
 #[test]
@@ -46,21 +65,43 @@ fn step_1_a_merge_replaces_only_from_the_first_difference() {
         (&[1, 2, 2, 2], &[1, 1, 3]),
     ] {
         let mut log = log_of(before);
-        log.merge(Index(1), entries(1, &[1, 3]));
-        assert_eq!(terms_of(&log), after, "terms 1 and 3 merged into {before:?} after index 1");
+        let situation = format!(
+            "A log has entries of the terms {before:?}. `merge` gets entries of the terms [1, 3], \
+             which follow index 1."
+        );
+        without_panic(&situation, || log.merge(Index(1), entries(1, &[1, 3])));
+        let merged = terms_of(&log);
+        let case = if before == after && merged.len() < before.len() {
+            Case::new(situation, DROPS_ENTRIES).shown_by("paper-late-request", "2B")
+        } else {
+            Case::new(
+                situation,
+                "The follower's log differs from the leader's, so the two can apply different \
+                 commands.",
+            )
+        };
+        case.expect("the list of terms", merged, after);
     }
 }
 
 #[test]
 fn step_2_only_a_leader_takes_commands() {
     let mut state = follower_with(0, 1, &[1]);
-    assert_eq!(state.propose("a".into()), None, "a follower refuses commands");
-    assert_eq!(state.log.last(), Index(1), "a refused command is not appended");
+    let case = Case::new(
+        "A follower whose log ends at index 1 gets a command.",
+        "The leader can put another command at the same index and term, and no server notices the \
+         difference.",
+    );
+    case.expect("the result of `propose`", state.propose("a".into()), None);
+    case.expect("the last index", state.log.last(), Index(1));
     let mut leader = elected(state);
     let place = leader.propose("b".into());
-    assert_eq!(place, Some((Index(2), Term(2))), "the leader of term 2 appends at index 2");
+    let situation = "The leader of term 2, whose log ends at index 1, gets the command `b`.";
+    let case = Case::new(situation, "The service cannot tell whether its command was committed.");
+    case.expect("the result of `propose`", place, Some((Index(2), Term(2))));
     let expected = Entry { term: Term(2), command: "b".into() };
-    assert_eq!(leader.log.entry(Index(2)), &expected, "the entry has the leader's term");
+    let case = Case::new(situation, DIVERGES);
+    case.expect("entry 2", without_panic(situation, || leader.log.entry(Index(2))), &expected);
 }
 
 #[test]
@@ -68,8 +109,12 @@ fn step_2_a_leader_that_was_killed_takes_no_commands() {
     let mut state = win_election(follower(0, 1));
     let last = state.log.last();
     state.kill(Instant::now());
-    assert_eq!(state.propose("a".into()), None, "a killed server does not lead");
-    assert_eq!(state.log.last(), last, "a refused command is not appended");
+    let case = Case::new(
+        "A leader is killed, and then gets a command.",
+        "The service waits for a command that this server will never replicate.",
+    );
+    case.expect("the result of `propose`", state.propose("a".into()), None);
+    case.expect("the last index", state.log.last(), last);
 }
 
 #[test]
@@ -78,7 +123,11 @@ fn step_3_a_leader_resets_the_timer_even_if_its_entries_are_refused() {
     let now = Instant::now();
     state.election_deadline = now;
     receive(&mut state, 2, (5, 2), &[], 0);
-    assert!(state.election_deadline > now, "reset the timer, or this follower deposes its leader");
+    let case = Case::new(
+        "A follower gets an AppendEntries from its leader, but lacks the previous entry.",
+        "The follower can time out while its log is being repaired, and depose its leader.",
+    );
+    case.require(state.election_deadline > now, "the deadline stays", "the timer is reset");
 }
 
 #[test]
@@ -86,12 +135,29 @@ fn step_3_entries_are_appended_only_after_a_matching_entry() {
     let mut state = follower_with(0, 2, &[1, 1]);
     for previous in [(3, 1), (2, 2)] {
         let outcome = receive(&mut state, 2, previous, &[2], 0);
-        let lacks = format!("the log [1, 1] has no entry (index, term) = {previous:?}");
-        assert!(matches!(outcome, AppendOutcome::Conflict(_)), "{lacks}, but: {outcome:?}");
+        let case = Case::new(
+            format!(
+                "A follower's log has the terms [1, 1]. A request's previous entry is (index, \
+                 term) = {previous:?}, which the log lacks."
+            ),
+            "The leader does not repair this log, so the two servers can apply different commands.",
+        );
+        case.require(
+            matches!(outcome, AppendOutcome::Conflict(_)),
+            format!("{outcome:?}"),
+            "Conflict",
+        );
     }
     let outcome = receive(&mut state, 2, (1, 1), &[1, 2, 2], 0);
-    assert_eq!(outcome, AppendOutcome::Matched, "the log [1, 1] has the previous entry (1, 1)");
-    assert_eq!(terms_of(&state.log), [1, 1, 2, 2], "the entries [1, 2, 2] follow index 1");
+    let situation = "A follower's log has the terms [1, 1]. It gets entries of the terms [1, 2, 2] \
+        after entry 1, which matches.";
+    let case = Case::new(situation, LAGS);
+    case.expect("the outcome", outcome, AppendOutcome::Matched);
+    let case = Case::new(
+        situation,
+        "The leader counts entries that the follower lacks, so a committed command can vanish.",
+    );
+    case.expect("the list of terms", terms_of(&state.log), [1, 1, 2, 2]);
 }
 
 #[test]
@@ -99,9 +165,22 @@ fn step_3_a_late_message_drops_nothing() {
     let mut state = follower_with(0, 2, &[1, 2, 2]);
     for (previous, terms) in [((0, 0), &[1][..]), ((1, 1), &[2]), ((0, 0), &[])] {
         let outcome = receive(&mut state, 2, previous, terms, 0);
-        assert_eq!(outcome, AppendOutcome::Matched, "the log [1, 2, 2] has the entry {previous:?}");
+        let situation = format!(
+            "A follower's log has the terms [1, 2, 2]. A late request brings entries of the terms \
+             {terms:?}, after the entry (index, term) = {previous:?}."
+        );
+        let case = Case::new(
+            &situation,
+            "The leader backs up, and resends entries that the follower already has.",
+        );
+        case.expect("the outcome", outcome, AppendOutcome::Matched);
         let kept = terms_of(&state.log);
-        assert_eq!(kept, [1, 2, 2], "{terms:?} after {previous:?} conflicts with no entry");
+        let case = if kept.len() < 3 {
+            Case::new(situation, DROPS_ENTRIES).shown_by("paper-late-request", "2B")
+        } else {
+            Case::new(situation, DIVERGES)
+        };
+        case.expect("the list of terms", kept, [1, 2, 2]);
     }
 }
 
@@ -110,7 +189,7 @@ fn skip_if_the_leader_limits_the_commit_index() {
     let mut leader = elected(follower_with(0, 1, &[1, 1]));
     leader.commit_index = Index(2);
     let outbound = await_message(&mut leader, ServerId(1), &mut Instant::now());
-    let sent = append_entries_in(&outbound).expect("there is no snapshot").leader_commit;
+    let sent = first_request_in(&outbound).leader_commit;
     assert_eq!(sent, Index(2), "does not apply to this design: the leader limits leaderCommit");
 }
 
@@ -121,7 +200,14 @@ fn step_3_a_follower_commits_only_what_the_message_confirms() {
     if state.commit_index > Index(2) {
         skip_if_the_leader_limits_the_commit_index();
     }
-    assert_eq!(state.commit_index, Index(2), "the entries after index 2 may still conflict");
+    let early = "The entries after index 2 may differ from the leader's, so the follower can apply \
+        commands that were never committed.";
+    let case = Case::new(
+        "A follower has four entries. A heartbeat confirms them up to index 2, and its \
+         leaderCommit is 4.",
+        if state.commit_index > Index(2) { early } else { NOT_APPLIED },
+    );
+    case.expect("the commit index", state.commit_index, Index(2));
 }
 
 #[test]
@@ -129,10 +215,22 @@ fn step_3_a_follower_commits_what_the_leader_has_committed() {
     let mut state = follower_with(0, 2, &[1, 1]);
     receive(&mut state, 2, (2, 1), &[1, 1], 3);
     receive(&mut state, 2, (4, 1), &[], 3);
-    assert_eq!(state.commit_index, Index(3), "leaderCommit is 3, and the log matches up to 4");
+    let case = Case::new(
+        "A follower's log matches the leader's up to index 4, and leaderCommit is 3.",
+        if state.commit_index > Index(3) { COMMITS_EARLY } else { NOT_APPLIED },
+    );
+    case.expect("the commit index", state.commit_index, Index(3));
     for commit in [1, 3] {
         receive(&mut state, 2, (1, 1), &[], commit);
-        assert!(state.commit_index >= Index(3), "a late message must not lower the commit index");
+        let index = state.commit_index;
+        let case = Case::new(
+            format!(
+                "A follower has committed index 3. A late heartbeat confirms its log up to index \
+                 1, with leaderCommit {commit}."
+            ),
+            "Commands that the service may already have applied count as uncommitted again.",
+        );
+        case.require(index >= Index(3), format!("the commit index is {index}"), "it stays at 3");
     }
 }
 
@@ -140,13 +238,29 @@ fn step_3_a_follower_commits_what_the_leader_has_committed() {
 fn step_4_a_message_continues_the_leaders_log() {
     let mut leader = leader_with_command(2, &[1]);
     let outbound = await_message(&mut leader, ServerId(1), &mut Instant::now());
-    let request = append_entries_in(&outbound).expect("there is no snapshot");
+    let request = first_request_in(&outbound);
     let previous = request.previous_index;
-    assert!(previous < Index(2), "begin before the new command at index 2: S1 cannot have it");
-    let is_ours = leader.log.has(previous, request.previous_term);
-    assert!(is_ours, "the previous entry must be in the leader's log: {request:?}");
+    let situation = "A new leader has entry 1 of term 1, and appends a command at index 2. It \
+        prepares its first request to S1.";
+    let case = Case::new(
+        situation,
+        "S1 cannot have entry 2 yet, so it must refuse, and the command is delayed.",
+    );
+    case.require(previous < Index(2), format!("the previous index is {previous}"), "0 or 1");
+    let term = request.previous_term;
+    let case = Case::new(
+        situation,
+        "A follower refuses although its log matches, or accepts although its log differs.",
+    );
+    case.require(
+        leader.log.has(previous, term),
+        format!("the previous entry has index {previous} and term {term}"),
+        "the term that the leader's log has at that index",
+    );
+    let case = Case::new(situation, DIVERGES);
     for (entry, index) in request.entries.iter().zip(previous.0 + 1..) {
-        assert_eq!(entry, leader.log.entry(Index(index)), "expected the leader's entry {index}");
+        let ours = without_panic(situation, || leader.log.entry(Index(index)));
+        case.expect(&format!("the request's entry for index {index}"), entry, ours);
     }
 }
 
@@ -154,7 +268,11 @@ fn step_4_a_message_continues_the_leaders_log() {
 fn step_4_a_follower_receives_a_new_command() {
     let mut peer = follower_with(1, 2, &[1]);
     exchange(&mut leader_with_command(2, &[1]), &mut peer, 3);
-    assert_eq!(terms_of(&peer.log), [1, 2], "three messages must deliver the entry that S1 lacks");
+    let case = Case::new(
+        "The leader's log has the terms [1, 2], and S1's has [1]. S1 gets three requests.",
+        LAGS,
+    );
+    case.expect("S1's list of terms", terms_of(&peer.log), [1, 2]);
 }
 
 #[test]
@@ -167,10 +285,14 @@ fn step_4_a_leader_waits_after_it_has_sent_its_entries() {
     };
     let idle = elected(follower(0, 1));
     assert!(waits(idle), "does not apply to this design: the caller decides when to send");
-    assert!(
+    let case = Case::new(
+        "A leader has sent a new entry to S1. No reply has arrived, and no time has passed.",
+        "Each message starts a thread, so the leader floods the network and can run out of memory.",
+    );
+    case.require(
         waits(leader_with_command(2, &[])),
-        "next_message sent 100 messages at one instant, and each would start a thread. Remember \
-         what you have sent, and wait for the reply or the next heartbeat"
+        "`next_message` returns 100 more messages",
+        "it remembers what it has sent, and waits for the reply or the next heartbeat",
     );
 }
 
@@ -181,7 +303,14 @@ fn step_5_the_followers_of_figure_7_get_the_leaders_log() {
         let mut peer = follower_with(1, 7, terms);
         exchange(&mut leader, &mut peer, 30);
         let expected = terms_of(&leader.log);
-        assert_eq!(terms_of(&peer.log), expected, "30 messages must repair the log {terms:?}");
+        let case = Case::new(
+            format!(
+                "S1's log has the terms {terms:?} (figure 7). It replies to 30 requests from the \
+                 leader of term 8."
+            ),
+            LAGS,
+        );
+        case.expect("S1's list of terms", terms_of(&peer.log), expected);
     }
 }
 
@@ -194,8 +323,14 @@ fn step_5_entries_that_a_follower_has_confirmed_are_not_sent_again() {
     let messages = (0..5).map(|_| await_message(&mut leader, ServerId(1), &mut now));
     let mut requests = messages.filter_map(|outbound| append_entries_in(&outbound));
     let request = requests.find(|request| !request.entries.is_empty());
-    let previous = request.expect("S1 must get the next command").previous_index;
-    assert_eq!(previous, Index(1), "after a match, continue behind its last entry");
+    let situation = "S1 has confirmed entry 1. The leader appends entry 2, and sends to S1.";
+    let Some(request) = request else {
+        Case::new(situation, LAGS).fail("five requests without entries", "a request with entry 2")
+    };
+    let previous = request.previous_index;
+    let waste = "The leader resends confirmed entries, so its requests grow with the log.";
+    let case = Case::new(situation, if previous < Index(1) { waste } else { LAGS });
+    case.expect("the previous index", previous, Index(1));
 }
 
 #[test]
@@ -206,7 +341,12 @@ fn step_5_entries_that_get_no_reply_are_sent_again() {
     leader.on_append_reply(ServerId(1), &lost.sent, None, now);
     let mut peer = follower(1, 2);
     exchange(&mut leader, &mut peer, 5);
-    assert_eq!(terms_of(&peer.log), [2], "the first message was lost: send its entry again");
+    let case = Case::new(
+        "A leader has one entry, of term 2. Its first request to S1 is lost, and the next five \
+         arrive.",
+        LAGS,
+    );
+    case.expect("S1's list of terms", terms_of(&peer.log), [2]);
 }
 
 #[test]
@@ -216,10 +356,22 @@ fn step_6_an_entry_is_committed_when_a_majority_has_it() {
         let mut leader = elected(State::new(ServerId(0), servers, Instant::now()));
         leader.propose("new".into());
         for peer in 1..=servers / 2 {
-            assert_eq!(leader.commit_index, Index(0), "only {peer} of {servers} servers have it");
+            let case = Case::new(
+                format!("Entry 1 is on {peer} of {servers} servers, including the leader."),
+                COMMITS_EARLY,
+            );
+            case.expect("the commit index", leader.commit_index, Index(0));
             exchange(&mut leader, &mut State::new(ServerId(peer), servers, Instant::now()), 3);
         }
-        assert_eq!(leader.commit_index, Index(1), "a majority of {servers} has it: commit it");
+        let copies = servers / 2 + 1;
+        let case = Case::new(
+            format!(
+                "Entry 1, of the leader's term, is on {copies} of {servers} servers, including the \
+                 leader."
+            ),
+            "Clients get no answer, although a majority has their commands.",
+        );
+        case.expect("the commit index", leader.commit_index, Index(1));
     }
 }
 
@@ -229,11 +381,22 @@ fn step_6_an_entry_of_an_earlier_term_is_committed_only_with_a_new_one() {
     let mut leader = elected(follower_with(0, 3, &[1, 2]));
     let mut peer = follower_with(1, 3, &[1]);
     exchange(&mut leader, &mut peer, 6);
-    assert_eq!(leader.commit_index, Index(0), "figure 8: term 4 has no entry yet");
+    let case = Case::new(
+        "S0 of three leads term 4. Its log has the terms [1, 2], and it copies that log to S1.",
+        "A server with an entry of term 3 can still be elected, and overwrite an entry that S0 has \
+         applied (figure 8).",
+    )
+    .shown_by("paper-figure-8", "2B");
+    case.expect("the commit index", leader.commit_index, Index(0));
     leader.propose("new".into());
     exchange(&mut leader, &mut peer, 4);
-    assert_eq!(leader.commit_index, Index(3), "the new entry commits all before it");
-    assert_eq!(peer.commit_index, Index(3), "the next message tells the follower");
+    let situation = "S0 of three leads term 4. Its log has the terms [1, 2, 4], and S1 replies to \
+        four more requests.";
+    let case =
+        Case::new(situation, "Entries of earlier terms block the log, and clients get no answer.");
+    case.expect("S0's commit index", leader.commit_index, Index(3));
+    let case = Case::new(situation, NOT_APPLIED);
+    case.expect("S1's commit index", peer.commit_index, Index(3));
 }
 
 #[test]
@@ -241,11 +404,20 @@ fn step_6_a_reply_acknowledges_only_the_entries_of_its_request() {
     let mut leader = leader_with_command(2, &[]);
     let mut now = Instant::now();
     let first = await_message(&mut leader, ServerId(1), &mut now);
-    let request = append_entries_in(&first).expect("there is no snapshot");
+    let request = first_request_in(&first);
     let reply = follower(1, 2).on_append_entries(request, now);
     leader.propose("later".into());
     leader.on_append_reply(ServerId(1), &first.sent, Some(reply), now);
-    assert!(leader.commit_index < Index(2), "do not commit entry 2: S1 has not received it");
+    let case = Case::new(
+        "A leader sends a request to S1, and then appends entry 2. S1's reply to that request \
+         arrives.",
+        COMMITS_EARLY,
+    );
+    case.require(
+        leader.commit_index < Index(2),
+        "entry 2 is committed",
+        "entry 2 is not committed, because S1 has not received it",
+    );
 }
 
 #[test]
@@ -253,27 +425,40 @@ fn step_6_a_reply_to_a_message_of_an_earlier_term_is_ignored() {
     let mut leader = leader_with_command(2, &[]);
     let mut now = Instant::now();
     let old = await_message(&mut leader, ServerId(1), &mut now);
-    let request = append_entries_in(&old).expect("there is no snapshot");
+    let request = first_request_in(&old);
     let reply = follower(1, 2).on_append_entries(request, now);
     leader.adopt_later_term(Term(3), now);
     leader.log = Log::new();
     let mut leader = elected(leader);
     leader.propose("other".into());
     leader.on_append_reply(ServerId(1), &old.sent, Some(reply), now);
-    assert_eq!(leader.commit_index, Index(0), "S1 acknowledged an entry of term 2, not this one");
+    let case = Case::new(
+        "S0 sent entry 1 in term 2. It now leads term 4, with another entry at index 1. S1's reply \
+         from term 2 arrives.",
+        COMMITS_EARLY,
+    );
+    case.expect("the commit index", leader.commit_index, Index(0));
 }
 
 #[test]
 fn step_7_committed_commands_are_applied_in_order_and_once() {
     let mut state = follower_with(0, 2, &[1, 1, 1]);
     receive(&mut state, 2, (3, 1), &[], 2);
-    for expected in [Some(1), Some(2), None] {
-        let applied = match state.next_to_apply() {
+    for (call, expected) in [(1, Some(1)), (2, Some(2)), (3, None)] {
+        let situation = format!(
+            "Entries 1 and 2 of three are committed. This is call {call} of `next_to_apply`."
+        );
+        let applied = match without_panic(&situation, || state.next_to_apply()) {
             Decision::Act(ApplyMsg::Command { index, command, .. }) => Some((index, command)),
             _ => None,
         };
         let expected = expected.map(|index| (Index(index), entry(index, 1).command));
-        assert_eq!(applied, expected, "entries 1 and 2 are committed: apply each once, in order");
+        let case = Case::new(
+            situation,
+            "A service that misses or repeats a command, or gets an uncommitted one, ends up in \
+             the wrong state.",
+        );
+        case.expect("the (index, command)", applied, expected);
     }
 }
 
@@ -285,9 +470,14 @@ fn step_7_each_service_receives_a_command() {
         start_command(&[&servers[0].0, &servers[1].0], "x");
         for (_, applied) in &servers {
             let message = applied.recv_timeout(ELECTION);
-            assert!(
+            let case = Case::new(
+                "The leader of two servers takes a command, and each service waits 5 s for it.",
+                "Commands are never executed, so clients get no answer.",
+            );
+            case.require(
                 matches!(message, Ok(ApplyMsg::Command { .. })),
-                "expected a command, not {message:?}: start the applier, and `wake` it"
+                format!("a service gets {message:?}"),
+                "the command: start the applier, and `wake` it",
             );
         }
     });
@@ -297,12 +487,20 @@ fn step_7_each_service_receives_a_command() {
 fn step_8_a_conflict_says_where_the_followers_term_begins_or_its_log_ends() {
     for (previous, term, first) in [((4, 4), Some(Term(2)), 2), ((9, 4), None, 6)] {
         let outcome = receive(&mut follower_with(0, 5, &[1, 2, 2, 2, 3]), 5, previous, &[4], 0);
+        let situation = format!(
+            "A follower's log has the terms [1, 2, 2, 2, 3]. A request's previous entry is (index, \
+             term) = {previous:?}, which the log lacks."
+        );
         let AppendOutcome::Conflict(Conflict { term: named, first_index, .. }) = outcome else {
-            panic!("expected a conflict, not {outcome:?}")
+            Case::new(situation, DIVERGES).fail(format!("{outcome:?}"), "Conflict")
         };
-        let asked = format!("the log [1, 2, 2, 2, 3] lacks the entry (index, term) = {previous:?}");
-        assert_eq!(named, term, "{asked}: name its own term at that index, if it has one");
-        assert_eq!(first_index, Index(first), "{asked}: where that term begins, or the log ends");
+        let case = Case::new(
+            situation,
+            "The leader backs up to the wrong index, so a repair takes more requests, or larger \
+             ones.",
+        );
+        case.expect("the conflict's `term`", named, term);
+        case.expect("the conflict's `first_index`", first_index, Index(first));
     }
 }
 
@@ -313,5 +511,10 @@ fn step_8_a_leader_goes_back_a_whole_term_at_a_time() {
     let mut leader = leader_with_command(5, &ours);
     let mut peer = follower_with(1, 4, &theirs);
     exchange(&mut leader, &mut peer, 8);
-    assert_eq!(peer.log.term_at(Index(2)), Some(Term(4)), "8 messages must skip two terms");
+    let case = Case::new(
+        "After entry 1, the leader has 50 entries of term 4. S1 has 30 of term 2 and 30 of term 3, \
+         and replies to eight requests.",
+        "Unless each refusal skips a whole term, a long repair can hold up commits for seconds.",
+    );
+    case.expect("the term of S1's entry 2", peer.log.term_at(Index(2)), Some(Term(4)));
 }

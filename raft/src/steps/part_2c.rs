@@ -9,37 +9,60 @@ use labrpc::{Network, Simulation};
 use super::network::{ELECTION, start_server};
 use super::*;
 
-/// Changes the log, the term, the vote and the log again. Calls `check` after each save.
-fn after_each_change(mut check: impl FnMut(&str, &State, &Persister)) {
+const LOST_TERM: &str =
+    "After a restart, the server can vote again in an old term, or follow a replaced leader.";
+const LOST_VOTE: &str =
+    "After a restart, the server can vote twice in one term, so two servers can lead it.";
+const LOST_ENTRY: &str =
+    "A restart loses entries that the leader has counted, so a committed command can vanish.";
+
+/// Names the scenario too, if one shows this harm.
+fn case_of(situation: &str, harm: &str) -> Case {
+    let case = Case::new(situation, harm);
+    if harm == LOST_VOTE { case.shown_by("paper-saved-vote", "2C") } else { case }
+}
+
+/// Changes the log, the term, the vote and the log again. Calls `check` after each save, with the
+/// change and the harm of losing it.
+fn after_each_change(mut check: impl FnMut(&str, &str, &State, &Persister)) {
     let mut state = follower(0, 0);
     let disk = Persister::new();
-    let mut save = |what: &str, state: &mut State| {
+    let mut save = |what: &str, harm: &str, state: &mut State| {
         state.persist(&disk);
-        check(what, state, &disk);
+        check(what, harm, state, &disk);
     };
     receive(&mut state, 1, (0, 0), &[1], 0);
-    save("a first entry", &mut state);
+    save("appends its first entry", LOST_ENTRY, &mut state);
     receive(&mut state, 1, (1, 1), &[1], 0);
-    save("an appended entry", &mut state);
+    save("appends a second entry", LOST_ENTRY, &mut state);
     // By then, the server no longer expects to hear from its leader.
     let later = Instant::now() + LONG;
     let reply = state.on_request_vote(&vote_request(2, 1, (0, 0)), later);
-    assert!(!reply.granted, "an empty log must not get the vote");
-    save("a later term", &mut state);
+    let case = Case::new(
+        "S0 has two entries. A candidate with an empty log asks for its vote.",
+        "A server that lacks committed entries can become leader, and overwrite them.",
+    );
+    case.expect("`granted`", reply.granted, false);
+    save("adopts a later term", LOST_TERM, &mut state);
     let reply = state.on_request_vote(&vote_request(2, 1, (2, 1)), later);
-    assert!(reply.granted, "an equal log must get the vote");
-    save("a vote in the same term", &mut state);
+    let case = Case::new(
+        "S0 has not voted in term 2. A candidate of that term with an equal log asks for its vote.",
+        "Elections can fail although a majority is up.",
+    );
+    case.expect("`granted`", reply.granted, true);
+    save("votes without changing its term", LOST_VOTE, &mut state);
     receive(&mut state, 2, (1, 1), &[2], 0);
-    save("an entry that replaces another", &mut state);
+    save("replaces its last entry with another", LOST_ENTRY, &mut state);
     state.start_election(Instant::now());
-    save("an election", &mut state);
+    save("starts an election", LOST_TERM, &mut state);
 }
 
 #[test]
 fn step_1_each_change_is_saved() {
     let mut before = Vec::new();
-    after_each_change(|what, _, disk| {
-        assert!(disk.state() != before, "{what} must be saved, but the disk did not change");
+    after_each_change(|what, harm, _, disk| {
+        let case = case_of(&format!("A server {what}, and calls `persist`."), harm);
+        case.require(disk.state() != before, "the disk is unchanged", "the change is on the disk");
         before = disk.state();
     });
 }
@@ -51,26 +74,44 @@ fn step_1_a_running_server_saves_its_state() {
         let disk = Arc::new(Persister::new());
         let _server = start_server(&network, 0, 1, Arc::clone(&disk));
         thread::sleep(ELECTION);
-        assert!(disk.state_size() > 0, "an election must be saved: persist in `finish_step`");
+        let case = Case::new(
+            "A server runs for 5 s, which is long enough to start an election.",
+            LOST_TERM,
+        );
+        case.require(
+            disk.state_size() > 0,
+            "the disk is empty",
+            "the election is saved: persist in `finish_step`",
+        );
     });
 }
 
 #[test]
 fn step_2_a_new_server_restores_nothing() {
     let mut state = follower(0, 0);
-    state.restore(&Persister::new());
+    let situation = "A server starts for the first time, and calls `restore` with an empty disk.";
+    without_panic(situation, || state.restore(&Persister::new()));
     let restored = (state.term, state.voted_for, state.log.last());
-    assert_eq!(restored, (Term(0), None, Index(0)), "an empty disk has no term, vote or entry");
+    let case =
+        Case::new(situation, "The server acts on a term, a vote or an entry that never existed.");
+    case.expect("its (term, vote, last index)", restored, (Term(0), None, Index(0)));
 }
 
 #[test]
 fn step_2_a_restarted_server_has_its_term_its_vote_and_its_log() {
-    after_each_change(|what, state, disk| {
+    after_each_change(|what, _, state, disk| {
+        let situation = format!("A server {what}, calls `persist`, and restarts from its disk.");
         let mut restarted = follower(0, 0);
-        restarted.restore(disk);
-        let kept = |server: &State| (server.term, server.voted_for, terms_of(&server.log));
-        assert_eq!(kept(&restarted), kept(state), "term, vote and log must survive {what}");
-        assert_eq!(restarted.log.entry(Index(1)), &entry(1, 1), "commands must survive {what}");
+        without_panic(&situation, || restarted.restore(disk));
+        case_of(&situation, LOST_TERM).expect("its term", restarted.term, state.term);
+        case_of(&situation, LOST_VOTE).expect("its vote", restarted.voted_for, state.voted_for);
+        let case = case_of(&situation, LOST_ENTRY);
+        case.expect(
+            "the list of its entries' terms",
+            terms_of(&restarted.log),
+            terms_of(&state.log),
+        );
+        case.expect("entry 1", restarted.log.entry(Index(1)), &entry(1, 1));
     });
 }
 
@@ -83,6 +124,12 @@ fn step_2_a_server_starts_from_its_disk() {
         state.persist(&disk);
         let network = Network::new();
         let (raft, _applied) = start_server(&network, 0, 3, Arc::new(disk));
-        assert!(raft.state().0 >= Term(7), "the disk has term 7: restore it in `Raft::new`");
+        let term = raft.state().0;
+        let case = Case::new("A server starts from a disk that has term 7.", LOST_TERM);
+        case.require(
+            term >= Term(7),
+            format!("it is in term {term}"),
+            "term 7 or later: restore the state in `Raft::new`",
+        );
     });
 }
