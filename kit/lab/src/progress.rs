@@ -53,6 +53,9 @@ pub struct Progress {
     /// What the watch or `lab next` has found last in each part.
     #[serde(default)]
     sightings: BTreeMap<String, Sighting>,
+    /// The scenarios that failed step tests have named, each with the test's part and step.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub scenarios_of_mistakes: BTreeMap<String, (String, usize)>,
     /// The stages that have passed in each part's last finish, if it was stopped. Any failure of
     /// a test casts doubt on them.
     #[serde(default)]
@@ -288,6 +291,11 @@ impl Progress {
     pub fn set_sighting(folder: &Path, part: &Part, sighting: Sighting) {
         let mut progress = Progress::read(folder);
         if progress.sighting_of(part) != Some(&sighting) {
+            if let Some(CurrentStep { part, number, failure: Some(failure), .. }) = &sighting.step
+                && let Some(scenario) = failure.scenario()
+            {
+                progress.scenarios_of_mistakes.insert(scenario.into(), (part.clone(), *number));
+            }
             progress.sightings.insert(part.name.clone(), sighting);
             progress.write(folder);
         }

@@ -9,7 +9,7 @@ mod failed_step;
 pub use failed_step::{TestedSteps, test_steps};
 
 use crate::progress::{Last, Progress};
-use crate::run::unit_tests::UnitFailure;
+use crate::run::unit_tests::{DOES_NOT_APPLY, UnitFailure};
 use crate::tasks::Task;
 use course::{Cause, Part, StepRow};
 
@@ -102,9 +102,8 @@ pub fn check_number(part: &Part, number: usize) -> Result<(), String> {
 }
 
 impl UnitFailure {
-    /// A test gives up with these words if it meets a legal design that it cannot judge.
     fn applies(&self) -> bool {
-        !self.output.contains("does not apply to this design")
+        !self.output.contains(DOES_NOT_APPLY)
     }
 
     /// Whether the test has stopped at this open task.

@@ -2,13 +2,36 @@
 
 use super::{paragraph, path_of_page, ways};
 use crate::language::{language_of_user, say};
+use crate::progress::Progress;
 use course::{Course, MAKE, Part, PartKey, root};
 
 pub fn lessons(course: &Course, part: &Part) -> String {
     // A bare crate has neither the unit tests of the steps nor given threads.
     let is_guided = root().join(part.student_crate()).join("src/steps.rs").exists();
     let threads = lesson_on_threads(course, part, is_guided).map(|what| paragraph("also", &what));
-    threads.unwrap_or_default() + &experiments(course, part)
+    threads.unwrap_or_default() + &experiments(course, part) + &own_mistakes(course, part)
+}
+
+/// Offers those scenarios of a part that the learner's failed step tests have named.
+fn own_mistakes(course: &Course, part: &Part) -> String {
+    let mistakes = Progress::kept().scenarios_of_mistakes;
+    let mut offers = Vec::new();
+    for film in course.examples(part).iter().flat_map(|films| &films.tests) {
+        if let Some((name, number)) = mistakes.get(&film.name) {
+            let command = format!("{MAKE} picture TEST={} SEED=0", film.name);
+            offers.push((command, say!("{name}, step {number}", "{name} 第 {number} 步")));
+        }
+    }
+    if offers.is_empty() {
+        return String::new();
+    }
+    let what = say!(
+        "optional: each scenario below is about a rule whose test failed for you earlier. Take \
+         the rule out to see the harm, and then put it back",
+        "可选：下面每个场景都对应一条你先前没有通过测试的规则。去掉那条规则看看后果，然后再改回来"
+    );
+    let rows = offers.iter().map(|(command, step)| (command.as_str(), step.as_str()));
+    paragraph("also", &what) + &ways(&Vec::from_iter(rows))
 }
 
 fn lesson_on_threads(course: &Course, part: &Part, is_guided: bool) -> Option<String> {

@@ -1,17 +1,15 @@
 //! Describes the progress through the steps of a part, and the step that needs work.
 
-use super::{line, paragraph};
+use super::{INDENT, line, paragraph};
 use crate::guide::{Page, title_of_step, words_of_step};
 use crate::language::{language_of_user, say};
 use crate::position::{Need, Position, Steps, note_on_own_threads};
+use crate::report::terminal;
 use crate::run::unit_tests::UnitFailure;
 use crate::steps::{Verdict, judged_by};
 use crate::tasks::Task;
 use crate::text::{counted, padded, printable, short};
 use course::{Part, StepRow};
-
-/// The most lines of a unit test's failure that are shown.
-const FAILURE_LINES: usize = 6;
 
 /// Returns a bar, and the verdicts on the current step and the one before it.
 pub fn progress(position: &Position) -> String {
@@ -151,8 +149,8 @@ pub fn tasks(tasks: &[Task]) -> String {
 pub fn describe_failure(failure: &UnitFailure) -> String {
     let name = failure.test.trim_start_matches("steps::");
     let mut text = paragraph("test", &say!("{name} fails:", "{name} 失败："));
-    for line in failure.output.lines().take(FAILURE_LINES) {
-        text += &paragraph("", &printable(line));
+    for row in failure.message(terminal::width().min(100).saturating_sub(INDENT.len())) {
+        text += &line("", &row);
     }
     for (number, line) in failure.printed.iter().enumerate() {
         text += &paragraph(if number == 0 { "print" } else { "" }, &printable(line));

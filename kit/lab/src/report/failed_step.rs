@@ -4,9 +4,6 @@ use super::failure::Lines;
 use crate::run::unit_tests::FailedStep;
 use course::{MAKE, edition};
 
-/// The most lines of the test's message that are shown.
-const MESSAGE_LINES: usize = 4;
-
 /// Names the step. It names no function, because the test also calls the code of other steps.
 pub fn heading(step: &FailedStep, width: usize) -> Lines {
     let FailedStep { part, number, title, later, .. } = step;
@@ -32,9 +29,9 @@ pub fn in_full(step: &FailedStep, width: usize) -> Lines {
     let FailedStep { part, number, failure, .. } = step;
     let mut lines = heading(step, width);
     lines.command("test", failure.test.rsplit("::").next().unwrap_or_default());
-    let message = failure.output.lines().filter(|line| !line.trim().is_empty());
-    for (position, line) in message.take(MESSAGE_LINES).enumerate() {
-        lines.add(if position == 0 { "what" } else { "" }, line);
+    let message = failure.message(lines.text_width());
+    for (position, line) in message.iter().enumerate() {
+        lines.command(if position == 0 { "what" } else { "" }, line);
     }
     lines.command("again", &command(step));
     let setting = edition().setting();

@@ -6,6 +6,7 @@ use crate::run::artifacts::Artifacts;
 use crate::run::cargo::{Cargo, Executable};
 use crate::run::interrupt::Interrupt;
 use crate::sources::sources;
+use crate::text::{printable_up_to, wrapped};
 use course::limit_resources;
 use serde::{Deserialize, Serialize};
 use std::fs;
@@ -26,6 +27,18 @@ const FILE_MIB: u64 = 64;
 const PRINTED_LINES: usize = 5;
 const PRINTED_CHARACTERS: usize = 200;
 
+/// The labels of `labrpc::step_test`, which all have the same width.
+const LABELS: [&str; 5] = ["yours:    ", "expected: ", "harm:     ", "scenario: ", "when:     "];
+
+/// The most lines that are shown of a message without labels.
+const UNLABELLED_LINES: usize = 6;
+
+/// A line is truncated only if it contains a huge value of the learner.
+const MESSAGE_LINE_CHARACTERS: usize = 2000;
+
+/// A test prints these words, or panics with them, if it cannot judge a legal design.
+pub const DOES_NOT_APPLY: &str = "does not apply to this design";
+
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnitFailure {
     pub package: String,
@@ -34,6 +47,37 @@ pub struct UnitFailure {
     pub output: String,
     /// The last lines that the learner's code printed before that.
     pub printed: Vec<String>,
+}
+
+impl UnitFailure {
+    /// Wraps the message, with each value indented past its label. A simulation lists its threads
+    /// after the last label, and that list is left out.
+    pub fn message(&self, width: usize) -> Vec<String> {
+        let lines: Vec<&str> = self.output.lines().filter(|it| !it.trim().is_empty()).collect();
+        let last_label = lines.iter().rposition(|line| split_label(line).is_some());
+        let count = last_label.map_or(UNLABELLED_LINES, |last| last + 1);
+        let wrap = |line| {
+            let (label, text) = split_label(line).unwrap_or(("", line));
+            let text = printable_up_to(text, MESSAGE_LINE_CHARACTERS);
+            wrapped(&text, width, [label, &" ".repeat(label.len())])
+        };
+        lines.into_iter().take(count).flat_map(wrap).collect()
+    }
+
+    /// Whether the test has described the failure. A panic of an invariant has no such labels.
+    pub fn is_explained(&self) -> bool {
+        self.output.lines().any(|line| split_label(line).is_some())
+    }
+
+    /// Returns the scenario that the message names.
+    pub fn scenario(&self) -> Option<&str> {
+        let (_, rest) = self.output.split_once("picture TEST=")?;
+        rest.split(|letter: char| !letter.is_alphanumeric() && letter != '-').next()
+    }
+}
+
+fn split_label(line: &str) -> Option<(&str, &str)> {
+    LABELS.into_iter().find_map(|label| Some((label, line.trim_start().strip_prefix(label)?)))
 }
 
 /// A step of the guide whose unit test fails.
@@ -101,17 +145,20 @@ impl<'i> UnitTests<'i> {
     }
 
     /// Runs the tests whose names begin with `prefix`. Returns `None` for each test that passes.
+    /// A test that passes only because it does not apply is left out.
     pub fn run(&self, prefix: &str) -> Vec<Option<UnitFailure>> {
         let run = |test: &String| {
             let (has_passed, output) = self.run_program(&["--exact", test, "--nocapture"]);
-            (!has_passed).then(|| UnitFailure {
+            let is_skipped = has_passed && output.contains(DOES_NOT_APPLY);
+            let failure = (!has_passed).then(|| UnitFailure {
                 package: self.package.clone(),
                 test: test.clone(),
                 output: failure_in(&output),
                 printed: printed_in(&output, test),
-            })
+            });
+            (!is_skipped).then_some(failure)
         };
-        self.names.iter().filter(|name| name.starts_with(prefix)).map(run).collect()
+        self.names.iter().filter(|name| name.starts_with(prefix)).filter_map(run).collect()
     }
 
     fn run_program(&self, arguments: &[&str]) -> (bool, String) {
@@ -149,7 +196,8 @@ fn printed_in(output: &str, test: &str) -> Vec<String> {
     let (before, _) = before.rsplit_once('\n').unwrap_or_default();
     // On one core, the test runner names the test before it runs.
     let before = before.replace(&format!("test {test} ... "), "");
-    let is_printed = |line: &&str| !line.trim().is_empty() && *line != "running 1 test";
+    let is_from_rust = |line: &str| line == "running 1 test" || line.starts_with("note: run with");
+    let is_printed = |line: &&str| !line.trim().is_empty() && !is_from_rust(line);
     let lines: Vec<&str> = before.lines().filter(is_printed).collect();
     let last = &lines[lines.len().saturating_sub(PRINTED_LINES)..];
     last.iter().map(|line| line.chars().take(PRINTED_CHARACTERS).collect()).collect()
@@ -177,4 +225,13 @@ fn tests_run_in_the_order_of_their_source() {
     let mut names = ["steps::step_1_a", "steps::step_1_a_b", "steps::step_1_c"].map(String::from);
     sort_as_written(&mut names, "fn step_1_c() {} fn step_1_a_b() {} fn step_1_a() {}");
     assert_eq!(names, ["steps::step_1_c", "steps::step_1_a_b", "steps::step_1_a"]);
+}
+
+#[test]
+fn a_message_is_shown_up_to_its_last_label() {
+    let failure = |output| UnitFailure { output, ..UnitFailure::default() };
+    let start = "line\n".repeat(9);
+    let labelled = failure(format!("{start}harm:     Two servers lead.\nthreads"));
+    assert_eq!(labelled.message(22)[9..], ["harm:     Two servers", "          lead."]);
+    assert_eq!(failure(start).message(22).len(), UNLABELLED_LINES);
 }

@@ -76,6 +76,11 @@ impl Lines {
         self.add_after(&format!("  {label}"), text);
     }
 
+    /// The number of columns after a label.
+    pub fn text_width(&self) -> usize {
+        self.width.saturating_sub(LABEL_WIDTH)
+    }
+
     pub fn text(&self) -> String {
         self.lines.concat()
     }
