@@ -3,10 +3,13 @@
 //!
 //! They call only what was given. If you change that, adapt them or delete them.
 
+use labrpc::step_test::Case;
 use rsm::{ClientId, RequestId, Sequence, StateMachine};
 
 use crate::message::{Action, Command, Get, PutAppend};
 use crate::store::Store;
+
+const APPLIED_TWICE: &str = "Clients read a text twice that was appended only once.";
 
 fn write(store: &mut Store, (client, sequence): (u64, u64), action: Action, value: &str) {
     let request = RequestId { client: ClientId(client), sequence: Sequence(sequence) };
@@ -34,6 +37,16 @@ mod part_3a {
     /// How many calls the mock servers refuse, as if they were electing a leader.
     const REFUSALS: usize = 10;
 
+    fn election() -> Case {
+        Case::new(
+            format!(
+                "A clerk gets a key. Three servers refuse its first {REFUSALS} calls, and then \
+                 only S1 answers, with \"a\"."
+            ),
+            "During an election, a client hangs or reads a value that the key does not have.",
+        )
+    }
+
     #[test]
     fn step_1_a_clerk_repeats_its_request_until_a_server_answers() {
         Simulation::new().run(0..1, || {
@@ -46,7 +59,11 @@ mod part_3a {
                 handlers.on(move |get: Get| {
                     let mut calls = calls.lock();
                     calls.push(get.request);
-                    assert!(calls.len() < 100, "S1 has answered, so the clerk must stop asking");
+                    election().require(
+                        calls.len() < 100,
+                        "the clerk has made 100 calls",
+                        "it tries each server, and returns the answer of S1",
+                    );
                     if name == "S1" && calls.len() > REFUSALS {
                         GetReply::Value("a".to_owned())
                     } else {
@@ -59,22 +76,31 @@ mod part_3a {
                 network.enable(name, true);
             }
             let value = Clerk::new(ends).get("k");
-            assert_eq!(value, "a", "S1 answers after {REFUSALS} refusals, so the clerk must go on");
+            election().expect("the result", value, "a");
             let calls = calls.lock();
             let are_equal = calls.iter().all(|request| *request == calls[0]);
-            assert!(are_equal, "a retry keeps its request's number, but the clerk sent {calls:?}");
+            let case = Case::new(
+                "Servers refuse a request, and the clerk sends it again.",
+                "Servers cannot recognize a retry with another number, so they may apply a write \
+                 twice.",
+            );
+            case.require(are_equal, format!("the clerk sent {calls:?}"), "all numbers are equal");
         });
     }
 
     #[test]
     fn step_2_a_put_replaces_the_value_and_an_append_extends_it() {
         let mut store = Store::default();
-        assert_eq!(read(&mut store), "", "a key that was never written has no value");
+        let harm = "Clients read a value that their writes do not explain.";
+        let case = Case::new("A client reads a key that was never written.", harm);
+        case.expect("the value", read(&mut store), "");
         write(&mut store, (1, 1), Action::Append, "a");
         write(&mut store, (1, 2), Action::Append, "b");
-        assert_eq!(read(&mut store), "ab", "an Append extends the value, even of a missing key");
+        let case = Case::new("A client appends \"a\" to a missing key, and then \"b\".", harm);
+        case.expect("the value", read(&mut store), "ab");
         write(&mut store, (1, 3), Action::Put, "c");
-        assert_eq!(read(&mut store), "c", "a Put replaces the whole value");
+        let case = Case::new("A key has the value \"ab\", and a client puts \"c\".", harm);
+        case.expect("the value", read(&mut store), "c");
     }
 
     #[test]
@@ -83,13 +109,20 @@ mod part_3a {
         for (request, value) in [((1, 1), "a"), ((1, 1), "a"), ((2, 1), "b"), ((1, 2), "c")] {
             write(&mut store, request, Action::Append, value);
         }
-        assert_eq!(
-            read(&mut store),
-            "abc",
-            "client 1 sent its first append twice, but each request must be applied once"
-        );
+        let case = Case::new(
+            "Client 1 appends \"a\" as its request 1, and retries it. Client 2 appends \"b\" as \
+             its own request 1. Then client 1 appends \"c\".",
+            "Clients see a retried append twice, or never see one that was mistaken for a retry.",
+        )
+        .shown_by("paper-retried-write", "3A");
+        case.expect("the value", read(&mut store), "abc");
         write(&mut store, (1, 1), Action::Append, "a");
-        assert_eq!(read(&mut store), "abc", "a retry may arrive after the client's next request");
+        let case = Case::new(
+            "The value is \"abc\". A late copy of client 1's request 1, which appended \"a\", \
+             arrives after its request 2.",
+            APPLIED_TWICE,
+        );
+        case.expect("the value", read(&mut store), "abc");
     }
 
     #[test]
@@ -98,7 +131,12 @@ mod part_3a {
         write(&mut store, (1, 1), Action::Put, "a");
         write(&mut store, (2, 1), Action::Put, "b");
         write(&mut store, (1, 1), Action::Put, "a");
-        assert_eq!(read(&mut store), "b", "client 1 retried its Put after client 2 had written");
+        let case = Case::new(
+            "Client 1 puts \"a\", and client 2 puts \"b\". Then a retry of client 1's Put \
+             arrives.",
+            "An old value comes back, and a write that was reported as done is lost.",
+        );
+        case.expect("the value", read(&mut store), "b");
     }
 
     #[test]
@@ -108,17 +146,30 @@ mod part_3a {
         let request = RequestId { client: ClientId(1), sequence: Sequence(2) };
         let get = Command::Get(Get { request, key: "k".to_owned() });
         store.apply(get.clone());
-        assert_eq!(
-            store.apply(get).as_deref(),
-            Some("a"),
-            "the reply to a Get was lost, and the clerk sent the Get again. The clerk sees only \
-             this second answer, so it must contain the value. Skip only repeated writes"
+        let case = Case::new(
+            "A key has the value \"a\". The reply to a Get is lost, so the same Get is applied \
+             again.",
+            "The clerk sees only the second answer, so its caller reads a wrong value.",
         );
+        case.expect("the second answer", store.apply(get).as_deref(), Some("a"));
     }
 }
 
 mod part_3b {
     use super::*;
+
+    const LOST_WRITES: &str = "A server that restores a snapshot loses the writes that it covers.";
+
+    #[track_caller]
+    fn restore(store: &mut Store, snapshot: &[u8]) {
+        if let Err(error) = store.restore(snapshot) {
+            let case = Case::new(
+                "`restore` gets the bytes that `snapshot` has returned.",
+                "No server can restart from a snapshot, or catch up with one.",
+            );
+            case.fail(format!("it fails: {error}"), "it decodes the type that `snapshot` encodes");
+        }
+    }
 
     #[test]
     fn step_1_a_snapshot_contains_the_values() {
@@ -127,10 +178,9 @@ mod part_3b {
             write(&mut store, (1, 1), Action::Put, value);
             store.snapshot()
         });
-        assert!(
-            one != other,
-            "the snapshots of two stores are equal, although their values differ"
-        );
+        let case =
+            Case::new("A key has the value \"a\" in one store, and \"b\" in another.", LOST_WRITES);
+        case.require(one != other, "their snapshots are equal", "their snapshots differ");
     }
 
     #[test]
@@ -138,10 +188,18 @@ mod part_3b {
         let mut store = Store::default();
         let mut restored = Store::default();
         write(&mut store, (1, 1), Action::Append, "a");
-        restored.restore(&store.snapshot()).expect("`restore` must decode what `snapshot` encodes");
-        assert_eq!(read(&mut restored), "a", "a restored store has the values of the snapshot");
+        restore(&mut restored, &store.snapshot());
+        let case =
+            Case::new("An empty store restores a snapshot with the value \"a\".", LOST_WRITES);
+        case.expect("the value", read(&mut restored), "a");
         write(&mut restored, (1, 1), Action::Append, "a");
-        assert_eq!(read(&mut restored), "a", "the snapshot must say which requests were applied");
+        let case = Case::new(
+            "A store restores a snapshot from after an append of \"a\". Then it gets a retry of \
+             that append.",
+            APPLIED_TWICE,
+        )
+        .shown_by("lesson-retry-after-snapshot", "3B");
+        case.expect("the value", read(&mut restored), "a");
     }
 
     #[test]
@@ -151,13 +209,14 @@ mod part_3b {
         let mut lagging = Store::default();
         write(&mut lagging, (1, 1), Action::Append, "a");
         write(&mut store, (1, 2), Action::Append, "b");
-        lagging.restore(&store.snapshot()).expect("`restore` must decode what `snapshot` encodes");
+        restore(&mut lagging, &store.snapshot());
         write(&mut lagging, (1, 2), Action::Append, "b");
-        assert_eq!(
-            read(&mut lagging),
-            "ab",
-            "a store that had applied request 1 restored a snapshot from after request 2, and then \
-             got request 2 again. The snapshot must replace its values and its record of requests"
+        let case = Case::new(
+            "Requests 1 and 2 append \"a\" and \"b\". A store applies request 1, restores a \
+             snapshot from after request 2, and gets request 2 again.",
+            "A follower that keeps its old values or its old record of requests differs from the \
+             other servers.",
         );
+        case.expect("the value", read(&mut lagging), "ab");
     }
 }

@@ -12,6 +12,7 @@ use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 use labgob::DecodeError;
+use labrpc::step_test::Case;
 use labrpc::{ClientEnd, Network, Server};
 
 use crate::{Persister, Rsm, ServerId, StateMachine};
@@ -153,7 +154,13 @@ impl Cluster {
             leader = servers.iter().copied().find(|server| all_agree && state_of(*server).1);
             leader.is_some()
         });
-        leader.expect("your Raft has elected no leader in 15 s: run the tests of Raft again")
+        leader.unwrap_or_else(|| {
+            let case = Case::new(
+                format!("The servers {servers:?} have been connected for {ELECTIONS:?}."),
+                "Without a leader, the service answers no client.",
+            );
+            case.fail("they agree on no leader", "your Raft elects one: run its tests again")
+        })
     }
 
     fn journal(&self, server: usize) -> Vec<String> {
@@ -184,21 +191,17 @@ impl Cluster {
         format!("submit({command:?}) started at index {index} of S{server}, and S{server} {there}")
     }
 
-    /// Fails with the submit's story and `why`, unless the submit soon returns `expected`.
+    /// Fails with the submit's story, unless the submit soon returns `expected`.
     #[track_caller]
-    fn expect(&self, submit: Submit, expected: Option<&str>, why: &str) {
+    fn expect(&self, submit: Submit, expected: Option<&str>, case: &Case) {
         let has_returned = within(SOON, || submit.thread.is_finished());
         let story = self.story(&submit);
         let waited = submit.started.elapsed().as_millis();
-        assert!(
-            has_returned,
-            "{story}.\nIt still waits after {waited} ms, but should return {expected:?}.\n{why}"
-        );
+        let right = format!("the submit returns {expected:?}");
+        case.require(has_returned, format!("it still waits after {waited} ms: {story}"), &right);
         let returned = submit.thread.join().expect("a submit must not panic");
-        assert!(
-            returned.as_deref() == expected,
-            "{story}.\nIt returned {returned:?}, but should return {expected:?}.\n{why}"
-        );
+        let yours = format!("it returns {returned:?}: {story}");
+        case.require(returned.as_deref() == expected, yours, right);
     }
 
     /// Has the leader commit a command at each of these indexes.
@@ -206,18 +209,21 @@ impl Cluster {
     fn commit(&self, leader: usize, indexes: impl Iterator<Item = usize>) {
         for index in indexes {
             let command = format!("c{index}");
-            let why = "A leader with a majority answers each command (`Pending::complete`).";
-            self.expect(self.submit(leader, index, &command), Some(&command), why);
+            let case = Case::new(
+                "A leader with a majority gets a submit. The applier must answer it \
+                 (`Pending::complete`).",
+                "The client does not get the answer to its command, although the cluster works.",
+            );
+            self.expect(self.submit(leader, index, &command), Some(&command), &case);
         }
     }
 
-    /// Fails with `why`, unless the server soon has the first `count` commands of `commit`.
+    /// Fails unless the server soon has the first `count` commands of `commit`.
     #[track_caller]
-    fn expect_journal(&self, server: usize, count: usize, why: &str) {
+    fn expect_journal(&self, server: usize, count: usize, case: &Case) {
         let expected: Vec<String> = (1..=count).map(|index| format!("c{index}")).collect();
         within(SOON, || self.journal(server) == expected);
-        let found = self.journal(server);
-        assert!(found == expected, "S{server} has {found:?}, but should have {expected:?}.\n{why}");
+        case.expect(&format!("the state of S{server}"), self.journal(server), expected);
     }
 
     /// Starts a submit at index 1 of a disconnected leader, and waits until it is in that log.
@@ -227,7 +233,11 @@ impl Cluster {
         let saved = self.disks[leader].state_size();
         let submit = self.submit(leader, 1, "mine");
         let has_grown = within(SOON, || self.disks[leader].state_size() > saved);
-        assert!(has_grown, "the leader's log has not grown: a submit must call `Raft::start`");
+        let case = Case::new(
+            format!("S{leader} leads, and gets a submit."),
+            "The command is never committed, so no server applies it.",
+        );
+        case.require(has_grown, "the saved log does not grow", "the submit calls `Raft::start`");
         submit
     }
 }

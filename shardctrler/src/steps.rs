@@ -10,6 +10,7 @@ use std::sync::Arc;
 use std::thread;
 use std::time::Duration;
 
+use labrpc::step_test::Case;
 use labrpc::{ClientEnd, Network, Server};
 use parking_lot::Mutex;
 use rsm::{ClientId, RequestId, Sequence};
@@ -56,7 +57,18 @@ impl Mocks {
             let leads = move |call: Option<RequestId>| {
                 let mut calls = calls.lock();
                 calls.push(call);
-                assert!(calls.len() < 100, "C1 has answered, so the clerk must stop asking");
+                let case = Case::new(
+                    format!(
+                        "Three controllers refuse a clerk's first {REFUSALS} calls, and then only \
+                         C1 answers."
+                    ),
+                    "The client hangs, although the controllers have a leader.",
+                );
+                case.require(
+                    calls.len() < 100,
+                    "the clerk has made 100 calls",
+                    "it tries each controller, and returns the answer of C1",
+                );
                 me == 1 && calls.len() > REFUSALS
             };
             let mut handlers = Server::new();
@@ -113,7 +125,11 @@ impl Cluster {
                 return Cluster { network, ends, leader };
             }
         }
-        panic!("your Raft has elected no leader in 15 s: run the tests of Raft again");
+        let case = Case::new(
+            "Three controllers have been connected for 15 s.",
+            "Without a leader, nobody can read or change the configuration.",
+        );
+        case.fail("they agree on no leader", "your Raft elects one: run its tests again")
     }
 
     /// Disconnects the leader from the other controllers, but not from the client.

@@ -11,6 +11,7 @@ use std::sync::Arc;
 use std::thread;
 use std::time::{Duration, Instant};
 
+use labrpc::step_test::Case;
 use labrpc::{ClientEnd, LinkFaults, Network, Rpc, Server, ShardRecorder};
 use parking_lot::Mutex;
 use rsm::{ClientId, RequestId, Sequence};
@@ -139,7 +140,11 @@ impl Service {
             }
         }
         let all_lead = within(ELECTIONS, || self.groups.keys().all(|gid| self.has_leader(*gid)));
-        assert!(all_lead, "your Raft has elected no leader in 15 s: run the tests of Raft again");
+        let case = Case::new(
+            format!("The two servers of a group have been connected for {ELECTIONS:?}."),
+            "Without a leader, the group serves no shard.",
+        );
+        case.require(all_lead, "neither leads", "your Raft elects a leader: run its tests again");
     }
 
     fn has_leader(&self, gid: Gid) -> bool {
@@ -196,15 +201,23 @@ impl Service {
         lines.join("\n")
     }
 
-    /// Fails with `why`, unless all servers of the group soon are in this configuration.
+    /// Prints the state of the service, and fails the test.
     #[track_caller]
-    fn expect_configuration(&self, gid: Gid, number: u64, why: &str) {
-        let is_in = |server: &ShardKv| server.rsm.look(|group| group.config.number) == number;
-        assert!(
-            within(SOON, || self.groups[&gid].iter().all(is_in)),
-            "group {gid} should be in configuration {number} by now.\n{why}\n{}",
-            self.report()
-        );
+    fn fail(&self, case: &Case, yours: &str, expected: &str) -> ! {
+        eprintln!("{}", self.report());
+        case.fail(yours, expected)
+    }
+
+    /// Fails unless all servers of the group soon are in this configuration.
+    #[track_caller]
+    fn expect_configuration(&self, gid: Gid, number: u64, case: &Case) {
+        let servers = &self.groups[&gid];
+        let number_of = |server: &ShardKv| server.rsm.look(|group| group.config.number);
+        if !within(SOON, || servers.iter().all(|server| number_of(server) == number)) {
+            let numbers = Vec::from_iter(servers.iter().map(number_of));
+            let yours = format!("the servers of group {gid} are in the configurations {numbers:?}");
+            self.fail(case, &yours, &format!("both reach configuration {number} within {SOON:?}"));
+        }
     }
 
     /// Sends the request to the group's leader, and returns the reply if one comes in time.
@@ -213,9 +226,9 @@ impl Service {
         self.ends["client"][&names(gid)[leader]].call_within(request, Duration::from_secs(1))
     }
 
-    /// Repeats the request until it gets the expected reply. Fails with `why` if it never does.
+    /// Repeats the request until it gets the expected reply. Fails if it never does.
     #[track_caller]
-    fn expect<R>(&self, gid: Gid, request: &R, expected: &R::Reply, why: &str)
+    fn expect<R>(&self, gid: Gid, request: &R, expected: &R::Reply, case: &Case)
     where
         R: Rpc<Reply: PartialEq + std::fmt::Debug> + Describe,
     {
@@ -224,23 +237,21 @@ impl Service {
             reply = self.call(gid, request);
             reply.as_ref() == Some(expected)
         });
-        let found = reply.map_or("nothing".to_owned(), |reply| format!("{reply:?}"));
-        assert!(
-            has_come,
-            "group {gid} replies {found} to {}, but should reply {expected:?}.\n{why}\n{}",
-            request.describe(),
-            self.report()
-        );
+        if !has_come {
+            let found = reply.map_or("nothing".to_owned(), |reply| format!("{reply:?}"));
+            let yours = format!("group {gid} replies {found} to {}", request.describe());
+            self.fail(case, &yours, &format!("group {gid} replies {expected:?}"));
+        }
     }
 
     #[track_caller]
-    fn expect_done(&self, gid: Gid, write: &PutAppend, why: &str) {
-        self.expect(gid, write, &PutAppendReply::Done, why);
+    fn expect_done(&self, gid: Gid, write: &PutAppend, case: &Case) {
+        self.expect(gid, write, &PutAppendReply::Done, case);
     }
 
     #[track_caller]
-    fn expect_value(&self, gid: Gid, shard: u8, value: &str, why: &str) {
-        self.expect(gid, &get(shard), &GetReply::Value(value.to_owned()), why);
+    fn expect_value(&self, gid: Gid, shard: u8, value: &str, case: &Case) {
+        self.expect(gid, &get(shard), &GetReply::Value(value.to_owned()), case);
     }
 }
 

@@ -14,6 +14,7 @@ use std::time::Duration;
 use kvraft1::message::{Answer, Request};
 use kvsrv1::message::{Get, Put};
 use labrpc::Simulation;
+use labrpc::step_test::Case;
 use rsm::StateMachine;
 use shardcfg::{Config, FIRST_GROUP, Gid, SHARDS, shard_of};
 
@@ -27,6 +28,9 @@ const OTHER_KEY: &str = "k2";
 
 /// How long a test lets a client wait for something that cannot happen yet.
 const A_WHILE: Duration = Duration::from_secs(2);
+
+const BROKEN_CHANGE: &str = "The change is lost or half done, so clerks may not find their keys.";
+const LOST_KEYS: &str = "The controller cannot pass the shard's keys on to its new group.";
 
 /// Runs a test in simulated time, in which pauses cost nothing.
 fn simulate(test: fn()) {
@@ -49,6 +53,19 @@ fn found(version: u64) -> Outcome {
 /// Performs a phase in the move of the shard of `KEY`.
 fn take(group: &mut Shards, number: u64, step: Step) -> Outcome {
     group.apply(Command::MoveShard(MoveShard { shard: shard_of(KEY), number, step }))
+}
+
+/// Freezes the shard of `KEY` at a group that serves it, and returns its keys.
+#[track_caller]
+fn freeze(group: &mut Shards, number: u64) -> kvsrv1::Store {
+    let case = Case::new(
+        format!("A group serves a shard, and gets a freeze with the later number {number}."),
+        LOST_KEYS,
+    );
+    match take(group, number, Step::Freeze) {
+        Outcome::Frozen(keys) => keys,
+        other => case.fail(format!("the outcome is {other:?}"), "it is Frozen, with the keys"),
+    }
 }
 
 /// Returns a configuration with these owners, and with no other group.
@@ -78,14 +95,19 @@ fn at_each_request(story: impl Fn(usize) -> bool) {
 
 /// Loses each request of a change in turn, and each reply. Every part must pass this.
 fn check_change_with_lost_messages() {
-    for fault in [Fault::LoseRequest, Fault::LoseReply] {
+    for (fault, lost) in [Fault::LoseRequest, Fault::LoseReply].iter().zip(["request", "reply"]) {
         at_each_request(|request| {
             let service = Service::start();
             let new = config(2, &[(KEY, 2)]);
             let change = service.start_change(&new, fault(request));
             let has_met_fault = change.meets_fault();
-            change.finish("a change must end, even if a message is lost");
-            service.check(&new, "a change without a rival must survive a lost message");
+            let call = request + 1;
+            let situation = format!(
+                "A controller without a rival moves a shard from group 1 to group 2. The {lost} \
+                 of its call {call} is lost."
+            );
+            change.finish(&situation);
+            service.check(&new, &Case::new(situation, BROKEN_CHANGE));
             has_met_fault
         });
     }
@@ -100,11 +122,18 @@ fn check_change_with_a_group_down() {
         let new = config(2, &[(KEY, 2)]);
         let change = service.start_change(&new, Fault::None);
         thread::sleep(A_WHILE);
-        assert_eq!(service.current().number, 1, "publish last: group {gid} has not answered yet");
+        let situation = format!("A shard is to move from group 1 to 2, but group {gid} is down.");
+        let case = Case::new(
+            &situation,
+            "Clerks and later changes look for the shard at a group that does not have it.",
+        );
+        case.expect("the number of the current configuration", service.current().number, 1);
         let has_deleted = service.moves().iter().any(|(_, request)| request.step == Step::Delete);
-        assert!(!has_deleted, "delete a shard only after its new group has installed it");
+        let case = Case::new(&situation, "If the controller dies now, the shard's keys are lost.");
+        case.require(!has_deleted, "a delete was sent", "the delete waits for the install");
         service.lock().down.clear();
-        change.finish("a change must end when its groups are back");
-        service.check(&new, "a change must wait for a group that is down, and then go on");
+        let situation = format!("{situation} After {A_WHILE:?}, that group is back.");
+        change.finish(&situation);
+        service.check(&new, &Case::new(situation, BROKEN_CHANGE));
     }
 }

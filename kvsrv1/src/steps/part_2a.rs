@@ -1,10 +1,16 @@
 //! The steps of docs/2a-key-value-server.md.
 
+use labrpc::step_test::Case;
 use labrpc::{Answer, ClientEnd, Fact, Request, Server, Transport};
 use parking_lot::Mutex;
 
 use super::*;
 use crate::{Clerk, KvServer};
+
+const NO_WRITE: &str = "A client cannot write a key, although it knows the right version.";
+const REFUSED_WRITE: &str = "Clients see the effect of a put that was reported as refused.";
+const FALSE_REFUSAL: &str = "The caller believes that nothing was written, and may write twice.";
+const NEEDLESS_DOUBT: &str = "The caller does not learn that its put wrote nothing, or why.";
 
 /// What happens to one call.
 #[derive(Clone, Copy, PartialEq)]
@@ -26,12 +32,20 @@ impl Transport for LossyLink {
         let mut calls = self.calls.lock();
         let fate = self.fates.get(*calls).copied().unwrap_or(Fate::Answered);
         *calls += 1;
-        assert!(*calls < 100, "the clerk keeps calling: it must return when it has a reply");
+        let case = Case::new(
+            "The network loses at most 12 calls of a clerk, and the server answers all others.",
+            "The client hangs, although the server works.",
+        );
+        case.require(*calls < 100, "the clerk has made 100 calls", "it returns after a reply");
         if fate == Fate::RequestLost {
             return None;
         }
         let request = Request { rpc: rpc.into(), bytes: request.into(), fact: None };
-        let reply = self.server.answer(request).expect("the server must handle this RPC");
+        let reply = self.server.answer(request).unwrap_or_else(|problem| {
+            let case =
+                Case::new(format!("A clerk sends {rpc}."), "The client never gets an answer.");
+            case.fail(problem, "a handler from `KvServer::serve` replies")
+        });
         reply.filter(|_| fate == Fate::Answered)
     }
 }
@@ -47,34 +61,65 @@ fn clerk_with(fates: &[Fate]) -> Clerk {
 fn step_1_a_missing_key_has_version_0() {
     let mut store = Store::default();
     let early = put(&mut store, "k", "a", 1);
-    assert_eq!(early, Err(PutError::NoKey), "only version 0 fits a key that does not exist");
-    assert_eq!(get(&store, "k"), None, "a refused put must not create its key");
-    assert_eq!(put(&mut store, "k", "", 0), Ok(()), "version 0 must create a key");
-    assert_eq!(get(&store, "k"), found("", 1), "one write gives version 1, even with no text");
-    assert_eq!(get(&store, "other"), None, "a put must write only its own key");
+    let case = Case::new(
+        "A put with version 1 arrives for a key that does not exist.",
+        "The client believes that the key existed before its put.",
+    );
+    case.expect("the answer", early, Err(PutError::NoKey));
+    let case = Case::new("A put was refused with `NoKey`, and a get reads its key.", REFUSED_WRITE);
+    case.expect("the answer", get(&store, "k"), None);
+    let case = Case::new("A put with version 0 arrives for a key that does not exist.", NO_WRITE);
+    case.expect("the answer", put(&mut store, "k", "", 0), Ok(()));
+    let case = Case::new(
+        "The only put so far has created the key \"k\", with an empty value.",
+        "Clients read a value or a version that the puts do not explain.",
+    );
+    case.expect("the answer to a get of \"k\"", get(&store, "k"), found("", 1));
+    case.expect("the answer to a get of \"other\"", get(&store, "other"), None);
 }
 
 #[test]
 fn step_1_a_put_needs_the_version_of_its_key() {
     let mut store = Store::default();
-    assert_eq!(put(&mut store, "k", "a", 0), Ok(()), "version 0 must create a key");
-    assert_eq!(put(&mut store, "k", "b", 1), Ok(()), "after one write, version 1 must fit");
+    let case = Case::new("A client puts a missing key with version 0, and then with 1.", NO_WRITE);
+    case.expect("the first answer", put(&mut store, "k", "a", 0), Ok(()));
+    case.expect("the second answer", put(&mut store, "k", "b", 1), Ok(()));
     for version in [0, 1, 3] {
         let answer = put(&mut store, "k", "c", version);
-        assert_eq!(answer, Err(PutError::Version), "the key has version 2, not {version}");
+        let case = Case::new(
+            format!("A key has version 2, and a put with version {version} arrives."),
+            "Without this refusal, a client overwrites a value that it has never seen.",
+        );
+        case.expect("the answer", answer, Err(PutError::Version));
     }
-    assert_eq!(get(&store, "k"), found("b", 2), "a refused put must change nothing");
+    let case =
+        Case::new("A key has \"b\" at version 2. Three puts of \"c\" are refused.", REFUSED_WRITE);
+    case.expect("the answer to a get", get(&store, "k"), found("b", 2));
 }
 
 #[test]
 fn step_2_only_a_wrong_version_after_doubt_becomes_maybe() {
     let certain = PutError::Version.for_caller(false);
-    assert_eq!(certain, PutError::Version, "without doubt, nothing was written");
+    let case =
+        Case::new("The server answers `Version`, and no attempt is in doubt.", NEEDLESS_DOUBT);
+    case.expect("the caller's error", certain, PutError::Version);
     let in_doubt = PutError::Version.for_caller(true);
-    assert_eq!(in_doubt, PutError::Maybe, "the attempt in doubt may have changed the version");
+    let case = Case::new(
+        "The server answers `Version`, after an attempt that may have been done.",
+        FALSE_REFUSAL,
+    )
+    .shown_by("lesson-put-lost-reply", "2A");
+    case.expect("the caller's error", in_doubt, PutError::Maybe);
     for is_in_doubt in [false, true] {
         let missing = PutError::NoKey.for_caller(is_in_doubt);
-        assert_eq!(missing, PutError::NoKey, "if the key is missing, no attempt was done");
+        let case = Case::new(
+            format!(
+                "The server answers `NoKey`, so no attempt was done. `is_in_doubt` is \
+                 {is_in_doubt}."
+            ),
+            NEEDLESS_DOUBT,
+        );
+        case.expect("the caller's error", missing, PutError::NoKey);
     }
 }
 
@@ -84,9 +129,15 @@ fn step_3_a_get_is_repeated_until_a_reply_comes() {
         let mut fates = vec![Fate::Answered];
         fates.extend([Fate::RequestLost; 12]);
         let mut clerk = clerk_with(&fates);
-        assert_eq!(clerk.put("k", "a", 0), Ok(()), "the clerk must return the server's answer");
-        assert_eq!(clerk.get("k"), found("a", 1), "a lost call does not mean a missing key");
-        assert_eq!(clerk.get("other"), None, "a reply that says `None` is an answer");
+        let case =
+            Case::new("A clerk puts a missing key with version 0, and nothing is lost.", NO_WRITE);
+        case.expect("the result", clerk.put("k", "a", 0), Ok(()));
+        let case = Case::new(
+            "Only the key \"k\" exists. The network loses the next 12 requests of a clerk.",
+            "The caller gets a result that the server never sent.",
+        );
+        case.expect("the result of get(\"k\")", clerk.get("k"), found("a", 1));
+        case.expect("the result of get(\"other\")", clerk.get("other"), None);
     });
 }
 
@@ -94,7 +145,12 @@ fn step_3_a_get_is_repeated_until_a_reply_comes() {
 fn step_3_a_put_is_repeated_until_a_reply_comes() {
     simulate(|| {
         let answer = clerk_with(&[Fate::RequestLost; 12]).put("k", "a", 0);
-        assert_eq!(answer, Ok(()), "after 12 lost requests, the 13th attempt must succeed");
+        let case = Case::new(
+            "A clerk puts a missing key with version 0. The network loses 12 requests, and \
+             delivers the next.",
+            "After a lost request, the caller gets an error for a put that can succeed.",
+        );
+        case.expect("the result", answer, Ok(()));
     });
 }
 
@@ -103,9 +159,27 @@ fn step_3_doubt_belongs_to_one_put() {
     simulate(|| {
         let mut clerk = clerk_with(&[Fate::ReplyLost]);
         let first = clerk.put("k", "a", 0);
-        assert_eq!(first, Err(PutError::Maybe), "a reply was lost, and the retry met `Version`");
+        let situation =
+            "A put is done, but its reply is lost. A retry with the same version gets `Version`.";
+        let case = if first.is_ok() {
+            Case::new(situation, "Two puts with one version can both succeed, so one is lost.")
+                .shown_by("lesson-put-lost-update", "2A")
+        } else {
+            Case::new(situation, FALSE_REFUSAL).shown_by("lesson-put-lost-reply", "2A")
+        };
+        case.expect("the result", first, Err(PutError::Maybe));
         let second = clerk.put("k", "b", 0);
-        assert_eq!(second, Err(PutError::Version), "the next put lost nothing, so it is certain");
-        assert_eq!(clerk.get("k"), found("a", 1), "a retry must keep its version");
+        let case = Case::new(
+            "After a put that returned `Maybe`, the same clerk puts with an old version. This \
+             time, nothing is lost.",
+            NEEDLESS_DOUBT,
+        );
+        case.expect("the result", second, Err(PutError::Version));
+        let case = Case::new(
+            "A clerk has put \"a\" with version 0, and retried after a lost reply. Its next put \
+             was refused.",
+            "A retry with another version writes again, and may overwrite another client's put.",
+        );
+        case.expect("the result of a get", clerk.get("k"), found("a", 1));
     });
 }

@@ -1,5 +1,6 @@
 //! The steps of 3R.
 
+use labrpc::step_test::Case;
 use labrpc::{Rpc, Simulation};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
@@ -9,6 +10,12 @@ use crate::Servers;
 
 /// The size of the Raft state at which snapshots are due, as in the graded tests.
 const MAX_RAFT_STATE: usize = 1000;
+
+const MISSED_LEADER: &str = "A client can miss the leader's answer, although the cluster works.";
+const WRONG_ROUND: &str = "A shorter round can miss the leader, and a longer one keeps the caller \
+    from pausing or trying another group.";
+const DIVERGES: &str = "This server's state is wrong, and so are its answers whenever it leads.";
+const NO_RETRY: &str = "Without `None`, the server never tells the client to try another one.";
 
 /// Asks for the server with this number. Each server replies with its own number.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -35,7 +42,9 @@ impl Client {
             let mut handlers = Server::new();
             handlers.on(move |_: Wanted| {
                 let mut calls = calls.lock();
-                assert!(calls.len() < 20, "`ask` must give up, but has called {calls:?} so far");
+                let case = Case::new("A client asks three servers, with one `ask`.", WRONG_ROUND);
+                let yours = format!("`ask` goes on after calling {calls:?}");
+                case.require(calls.len() < 20, yours, "it calls each server at most once");
                 calls.push(me);
                 me
             });
@@ -58,10 +67,17 @@ fn step_1_a_client_finds_the_server_with_the_answer_and_asks_it_first_next_time(
         let mut client = Client::start();
         for wanted in [2, 1, 0] {
             let (found, called) = client.ask_for(wanted);
-            let what = format!("only S{wanted} has an answer, and `ask` called servers {called:?}");
-            assert_eq!(found, Some(wanted), "{what}: it must try each server in turn");
+            let case = Case::new(
+                format!("Only S{wanted} has an answer, and `ask` calls the servers {called:?}."),
+                MISSED_LEADER,
+            );
+            case.expect("the result", found, Some(wanted));
             let (_, called) = client.ask_for(wanted);
-            assert_eq!(called, [wanted], "S{wanted} answered last, so `ask` must call it first");
+            let case = Case::new(
+                format!("S{wanted} has answered the last `ask`, and can answer the next one."),
+                "Each request wastes time on followers, or on servers that are down.",
+            );
+            case.expect("the list of called servers", called, [wanted]);
         }
     });
 }
@@ -71,12 +87,16 @@ fn step_1_a_client_calls_each_server_once_and_passes_over_a_silent_one() {
     Simulation::new().run(0..1, || {
         let mut client = Client::start();
         let (found, mut called) = client.ask_for(7);
-        assert_eq!(found, None, "no server has an answer, so `ask` has none either");
+        let situation = "A client asks three servers, and none of them has an answer.";
+        let case = Case::new(situation, "The client mistakes a refusal for an answer.");
+        case.expect("the result", found, None);
         called.sort_unstable();
-        assert_eq!(called, [0, 1, 2], "without an answer, `ask` calls each server exactly once");
+        let case = Case::new(situation, WRONG_ROUND);
+        case.expect("the sorted list of called servers", called, [0, 1, 2]);
         client.ask_for(0);
         client.network.delete_server("S0");
-        assert_eq!(client.ask_for(1).0, Some(1), "S0 is down, so `ask` must go on to S1");
+        let case = Case::new("S0 answered last, but is down. S1 has the answer.", MISSED_LEADER);
+        case.expect("the result of `ask`", client.ask_for(1).0, Some(1));
     });
 }
 
@@ -87,9 +107,11 @@ fn step_2_a_follower_refuses_a_submit() {
         let follower = cluster.others(cluster.leader())[0];
         let submit = cluster.submit(follower, 1, "mine");
         let has_returned = within(SOON, || submit.thread.is_finished());
-        assert!(has_returned, "a submit waits at a follower, where `Raft::start` returns `None`");
+        let case =
+            Case::new("A follower gets a submit, so `Raft::start` returns `None`.", NO_RETRY);
+        case.require(has_returned, format!("it still waits after {SOON:?}"), "it returns None");
         let returned = submit.thread.join().expect("a submit must not panic");
-        assert_eq!(returned, None, "a follower cannot start a command, so it has no answer");
+        case.expect("the result", returned, None);
     });
 }
 
@@ -102,17 +124,20 @@ fn step_2_a_submit_starts_its_command_and_waits_without_the_lock() {
         let (term, _) = rsm.raft().state();
         let looking = thread::spawn(move || rsm.look(|_| ()));
         thread::sleep(Duration::from_millis(80));
-        assert!(
-            looking.is_finished(),
-            "a submit waits at index 1 with the lock held, so the applier can never answer it"
-        );
+        let situation = "A leader got a submit 80 ms ago, and has not committed the command yet.";
+        let case =
+            Case::new(situation, "The applier needs the lock, so it cannot answer the submit.");
+        case.require(looking.is_finished(), "the lock is held", "the submit waits without it");
         let has_returned = submit.thread.is_finished();
         let still_leads = cluster.servers[submit.server].raft().state() == (term, true);
-        assert!(
-            !(has_returned && still_leads),
-            "{}.\nIt has returned already, but must wait while its server leads.",
-            cluster.story(&submit)
+        let case = Case::new(
+            situation,
+            "The client gets a reply before anyone knows whether its command will be committed.",
         );
+        if has_returned && still_leads {
+            let yours = format!("it has returned: {}", cluster.story(&submit));
+            case.fail(yours, "the submit waits while its server leads");
+        }
     });
 }
 
@@ -135,9 +160,12 @@ fn step_2_a_submit_is_registered_before_its_command_can_be_applied() {
             None
         });
         if let Some(submit) = racing {
-            let why = "The command was started without the lock, and applied before the submit \
-                was registered. Hold the lock from before `Raft::start` until it is registered.";
-            cluster.expect(submit, Some("mine"), why);
+            let case = Case::new(
+                "A submit calls `Raft::start` without the lock, so the command can be applied \
+                 first. Hold the lock from before `Raft::start` until the submit is registered.",
+                "The applier finds nobody waiting, so the client never gets that answer.",
+            );
+            cluster.expect(submit, Some("mine"), &case);
         }
     });
 }
@@ -148,8 +176,12 @@ fn step_3_a_submit_gets_its_answer_and_every_server_applies_the_command() {
         let cluster = Cluster::start(3, None);
         cluster.commit(cluster.leader(), 1..=3);
         for server in 0..3 {
-            let why = "Every server applies each command once, whether or not a submit waits.";
-            cluster.expect_journal(server, 3, why);
+            let case = Case::new(
+                "Three commands are committed. Every server must apply each once, whether or not \
+                 a submit waits there.",
+                DIVERGES,
+            );
+            cluster.expect_journal(server, 3, &case);
         }
     });
 }
@@ -161,13 +193,20 @@ fn step_3_a_submit_never_gets_the_answer_to_another_command() {
         let submit = cluster.stranded_submit();
         cluster.commit(cluster.leader_among(&cluster.others(submit.server)), 1..=1);
         cluster.let_others_call(submit.server);
-        let why = "A deposed leader applies the command that has replaced its own.";
-        cluster.expect_journal(submit.server, 1, why);
+        let case = Case::new(
+            "A deposed leader has \"mine\" at index 1, and learns that \"c1\" is committed there.",
+            DIVERGES,
+        );
+        cluster.expect_journal(submit.server, 1, &case);
         // Step 4 checks that the submit returns at all.
         if within(Duration::from_millis(200), || submit.thread.is_finished()) {
-            let why = "Another leader has replaced the command, so this is not its answer. \
-                Compare the `Submission` that was applied with the one that waits.";
-            cluster.expect(submit, None, why);
+            let case = Case::new(
+                "Another leader has replaced the command of a submit. Compare the `Submission` \
+                 that was applied with the one that waits.",
+                "A client gets another client's answer, and believes that its lost command was \
+                 done.",
+            );
+            cluster.expect(submit, None, &case);
         }
     });
 }
@@ -179,9 +218,12 @@ fn step_4_a_submit_gives_up_when_its_server_no_longer_leads() {
         let submit = cluster.stranded_submit();
         cluster.leader_among(&cluster.others(submit.server));
         cluster.let_others_call(submit.server);
-        let why = "Another server leads a later term, and no command may ever take that index. \
-            While a submit waits, it must check `Raft::state` about every 100 ms.";
-        cluster.expect(submit, None, why);
+        let case = Case::new(
+            "A leader is deposed while a submit waits, and no command takes that index. A submit \
+             must check `Raft::state` about every 100 ms.",
+            NO_RETRY,
+        );
+        cluster.expect(submit, None, &case);
     });
 }
 
@@ -191,7 +233,11 @@ fn step_4_a_submit_gives_up_when_its_server_is_killed() {
         let cluster = Cluster::start(3, None);
         let submit = cluster.stranded_submit();
         cluster.servers[submit.server].kill();
-        cluster.expect(submit, None, "The server was killed, so it will apply nothing any more.");
+        let case = Case::new(
+            "A server is killed while a submit waits, so it will apply nothing more.",
+            "A submit that keeps waiting never frees its thread or the server's memory.",
+        );
+        cluster.expect(submit, None, &case);
     });
 }
 
@@ -210,9 +256,12 @@ fn step_4_a_submit_waits_for_a_slow_majority() {
         // Some Rafts cannot work with replies that are this late.
         let is_applied = within(SOON, || !cluster.journal(leader).is_empty());
         if is_applied && cluster.servers[leader].raft().state() == before {
-            let why = "Replies took 150 ms, but the server has led the same term all the time. \
-                A submit must keep waiting in that case.";
-            cluster.expect(submit, Some("mine"), why);
+            let case = Case::new(
+                "A submit waits at a server that leads the same term all the time. The followers' \
+                 replies take 150 ms.",
+                "On a slow network, clients keep retrying commands that are already committed.",
+            );
+            cluster.expect(submit, Some("mine"), &case);
         }
     });
 }
@@ -227,11 +276,16 @@ fn step_5_snapshots_keep_the_raft_state_small() {
         for (server, disk) in cluster.disks.iter().enumerate() {
             within(SOON, || disk.state_size() <= 8 * MAX_RAFT_STATE);
             let size = disk.state_size();
-            assert!(
-                size <= 8 * MAX_RAFT_STATE,
-                "S{server} has {size} bytes of Raft state after 12 commands, but every server \
-                 must take a snapshot when that exceeds {MAX_RAFT_STATE}"
+            let case = Case::new(
+                format!(
+                    "12 commands of {COMMAND_BYTES} bytes are committed. Every server must take a \
+                     snapshot when its Raft state exceeds {MAX_RAFT_STATE} bytes."
+                ),
+                "The log keeps growing, so it fills the disk and slows down each restart.",
             );
+            let limit = 8 * MAX_RAFT_STATE;
+            let yours = format!("S{server} has {size} bytes of Raft state");
+            case.require(size <= limit, yours, format!("it has at most {limit}"));
         }
     });
 }
@@ -244,9 +298,12 @@ fn step_5_a_restarted_server_starts_from_its_snapshot() {
         let cluster = Cluster::start_from(cluster.crash(), Some(MAX_RAFT_STATE));
         cluster.submit(cluster.leader(), 13, "c13");
         for server in 0..2 {
-            let why = "All servers restarted after index 12. `Rsm::new` must restore the saved \
-                snapshot, and a snapshot must contain exactly the commands up to its index.";
-            cluster.expect_journal(server, 13, why);
+            let case = Case::new(
+                "All servers restart after index 12, and get \"c13\". `Rsm::new` must restore the \
+                 saved snapshot, which must contain exactly the commands up to its index.",
+                "After a restart, committed commands are lost or applied twice.",
+            );
+            cluster.expect_journal(server, 13, &case);
         }
     });
 }
@@ -259,8 +316,11 @@ fn step_6_a_lagging_server_takes_its_state_from_a_snapshot() {
         cluster.disconnect(lagging);
         cluster.commit(cluster.leader_among(&cluster.others(lagging)), 1..=12);
         cluster.let_others_call(lagging);
-        let why = "It missed these commands and got a snapshot, which `install` must restore.";
-        cluster.expect_journal(lagging, 12, why);
+        let case = Case::new(
+            "A server has missed 12 commands. It gets a snapshot, which `install` must restore.",
+            DIVERGES,
+        );
+        cluster.expect_journal(lagging, 12, &case);
     });
 }
 
@@ -271,8 +331,11 @@ fn step_6_a_submit_gives_up_when_a_snapshot_covers_its_index() {
         let submit = cluster.stranded_submit();
         cluster.commit(cluster.leader_among(&cluster.others(submit.server)), 1..=12);
         cluster.let_others_call(submit.server);
-        let why = "The applier never comes to an index that a snapshot covers, so `install` must \
-            cancel the submits that wait for it.";
-        cluster.expect(submit, None, why);
+        let case = Case::new(
+            "A snapshot covers the index at which a submit waits. The applier never comes to that \
+             index, so `install` must cancel the submit.",
+            NO_RETRY,
+        );
+        cluster.expect(submit, None, &case);
     });
 }

@@ -1,23 +1,48 @@
 //! The steps of 4B.
 
+use labrpc::step_test::Case;
 use labrpc::{Cut, Simulation};
 use rsm::StateMachine;
 
 use super::*;
 use crate::Clerk;
 
-const FIRST_OWNER: &str = "The first owner of a shard serves it at once, and it starts empty \
-    (`Group::configure`, `Group::served`).";
+const UNREACHABLE: &str = "Clients of that shard wait forever, or do not find their data.";
+const STUCK: &str = "A group that stays in an old configuration blocks the later moves of shards.";
+const ENDLESS_RETRY: &str = "The clerk never learns that its write is done, and retries forever.";
+const STALE_READ: &str =
+    "Clients that ask the old group miss the writes at the shard's next owner.";
 
-const MOVED: &str = "The shard has moved. Its old group must send it (`ShardKv::transfer`), and \
-    its new group must install it (`ShardKv::install`, `Group::install`).";
+fn first_configuration() -> Case {
+    Case::new(
+        "Configuration 1 appears. A group's leader must ask for it and submit it \
+         (`ShardKv::go_on`), and each server must enter it (`Group::configure`).",
+        "The group never learns which shards it owns, so nobody serves them.",
+    )
+}
+
+fn first_owner() -> Case {
+    Case::new(
+        "A shard gets its first owner. It starts empty, and is served at once \
+         (`Group::configure`, `Group::served`).",
+        UNREACHABLE,
+    )
+}
+
+fn moved() -> Case {
+    Case::new(
+        "Shard 0 moves from group 100 to group 101. It must be transferred (`ShardKv::transfer`) \
+         and installed (`ShardKv::install`, `Group::install`).",
+        UNREACHABLE,
+    )
+}
 
 /// Starts groups A and B. A owns shard 0, whose key has the value "a", and B owns the rest.
 fn two_groups() -> Service {
     let service = Service::with_groups(&[A, B]);
     service.publish(&[A, B]);
-    service.expect_done(A, &append(1, 0, "a"), FIRST_OWNER);
-    service.expect_configuration(B, 1, "Each group enters each configuration.");
+    service.expect_done(A, &append(1, 0, "a"), &first_owner());
+    service.expect_configuration(B, 1, &first_configuration());
     service
 }
 
@@ -25,24 +50,26 @@ fn two_groups() -> Service {
 fn step_1_all_servers_of_a_group_follow_the_configurations() {
     Simulation::new().run(0..1, || {
         let service = Service::with_groups(&[A]);
-        let why = "Its leader must ask for the next configuration and submit it \
-            (`ShardKv::go_on`), and each server must enter it (`Group::configure`).";
         service.publish(&[A, B]);
-        service.expect_configuration(A, 1, why);
+        service.expect_configuration(A, 1, &first_configuration());
         for _ in 2..=4 {
             service.publish(&[A, B]);
         }
-        let why = "No shard moves, so the group is done with each configuration at once \
-            (`Group::next_configuration`). It must ask for each one by its number.";
-        service.expect_configuration(A, 4, why);
+        let case = Case::new(
+            "Configurations 2 to 4 appear together, and move no shard. The group is done with \
+             each at once (`Group::next_configuration`), and must ask for the next by its number.",
+            STUCK,
+        );
+        service.expect_configuration(A, 4, &case);
         let before = service.controller.lock().queries;
         thread::sleep(Duration::from_millis(300));
         let queries = service.controller.lock().queries - before;
-        assert!(
-            queries < 70,
-            "the group sent {queries} queries in 300 ms. If the next configuration does not exist \
-             yet, the reply has another number, and the leader must pause"
+        let case = Case::new(
+            "The next configuration does not exist yet, so each reply has another number.",
+            "Idle groups flood the controllers with queries.",
         );
+        let yours = format!("the group sends {queries} queries in 300 ms");
+        case.require(queries < 70, yours, "it pauses between queries, and sends fewer than 70");
     });
 }
 
@@ -51,18 +78,20 @@ fn step_1_a_group_serves_a_new_shard_and_waits_for_one_that_had_another_owner() 
     Simulation::new().run(0..1, || {
         let service = Service::with_groups(&[A]);
         service.publish(&[A, DOWN, Gid::NONE]);
-        service.expect_configuration(A, 1, "Its leader must submit the first configuration.");
+        service.expect_configuration(A, 1, &first_configuration());
         service.publish(&[A, A, A, Gid::NONE]);
-        service.expect_configuration(A, 2, "In configuration 1, it has no shard to wait for.");
+        let case = Case::new("Configuration 2 appears, and no shard had to move before it.", STUCK);
+        service.expect_configuration(A, 2, &case);
         let status = service.groups[&A][0].status();
+        let expected = "serves [0, 2], waits for [1]";
         // You may have written a `Display` of your own.
-        if status.contains(", waits for [") {
-            assert!(
-                status.contains("serves [0, 2], waits for [1]"),
-                "group {A} should serve shards 0 and 2, which no group had before, and wait for \
-                 shard 1, which group {DOWN} had. See `Contents` and `Duty`.\n{}",
-                service.report()
+        if status.contains(", waits for [") && !status.contains(expected) {
+            let case = Case::new(
+                "Group 100 owns shards 0 and 2, which no group had before, and shard 1, which \
+                 group 102 had. See `Contents` and `Duty`.",
+                "A group serves a shard without its data, or waits for one that nobody will send.",
             );
+            service.fail(&case, &status, expected);
         }
     });
 }
@@ -85,14 +114,20 @@ fn mock_group(
     service.network.add_server(&names(gid)[1], leader);
 }
 
-/// Lets a clerk read shard 0, and calls `meanwhile`. Returns the value, if it comes soon.
-fn read_with_clerk(service: &Service, meanwhile: impl FnOnce()) -> Option<String> {
+/// Lets a clerk read shard 0, and calls `meanwhile`. Fails unless the value comes soon.
+#[track_caller]
+fn expect_read(service: &Service, meanwhile: impl FnOnce(), value: &str, case: &Case) {
     let make_end = service.make_end("client");
     let mut clerk = Clerk::new(vec![make_end("controller")], make_end);
     let reading = thread::spawn(move || clerk.get(&key(0)));
     thread::sleep(Duration::from_millis(500));
     meanwhile();
-    within(SOON, || reading.is_finished()).then(|| reading.join().expect("a clerk must not panic"))
+    case.require(
+        within(SOON, || reading.is_finished()),
+        format!("the get still runs after {SOON:?}"),
+        format!("it returns {value:?}"),
+    );
+    case.expect("the get's result", reading.join().expect("a clerk must not panic"), value);
 }
 
 #[test]
@@ -101,12 +136,12 @@ fn step_2_a_clerk_waits_until_the_shard_has_a_group_and_asks_that_group() {
         let service = Service::new();
         mock_group(&service, A, |_| GetReply::Value("from A".to_owned()));
         mock_group(&service, B, |_| GetReply::Value("from B".to_owned()));
-        assert_eq!(
-            read_with_clerk(&service, || service.publish(&[B, A])).as_deref(),
-            Some("from B"),
-            "at first no group owns shard 0, and then group B does. The clerk must keep querying \
-             the controllers, and then try each server of that group"
+        let case = Case::new(
+            "At first no group owns shard 0, and then group B does. The clerk must keep querying \
+             the controllers, and then try each server of that group.",
+            "A client that starts before the first Join hangs, or reads a wrong value.",
         );
+        expect_read(&service, || service.publish(&[B, A]), "from B", &case);
     });
 }
 
@@ -123,14 +158,20 @@ fn step_2_after_a_refusal_a_clerk_sends_the_same_request_to_the_next_owner() {
             });
         }
         service.publish(&[A]);
-        assert_eq!(
-            read_with_clerk(&service, || service.publish(&[B])).as_deref(),
-            Some("a"),
-            "group A replies WrongGroup, so the clerk must query again, and find group B"
+        let situation = "Group 100 replies WrongGroup to a get. Then group 101 owns the shard.";
+        let case = Case::new(
+            situation,
+            "A clerk that does not query again never finds a shard that has moved.",
         );
+        expect_read(&service, || service.publish(&[B]), "a", &case);
         let mut requests = requests.lock();
         requests.dedup();
-        assert_eq!(requests.len(), 1, "a request keeps its number in every group: {requests:?}");
+        let case = Case::new(
+            situation,
+            "A group cannot recognize a retry with another number, so it may apply a write twice.",
+        );
+        let yours = format!("the clerk uses the numbers {requests:?}");
+        case.require(requests.len() == 1, yours, "the request keeps one number in every group");
     });
 }
 
@@ -140,12 +181,12 @@ fn step_2_after_silence_a_clerk_queries_again() {
         let service = Service::new();
         mock_group(&service, B, |_| GetReply::Value("a".to_owned()));
         service.publish(&[DOWN]);
-        assert_eq!(
-            read_with_clerk(&service, || service.publish(&[B])).as_deref(),
-            Some("a"),
-            "the shard's old group has left and is down, so the clerk must query again although \
-             nobody replies WrongGroup"
+        let case = Case::new(
+            "The old group of a shard has left and is down, so nobody replies WrongGroup. Group \
+             101 owns the shard.",
+            "A clerk that does not query again calls the dead group forever.",
         );
+        expect_read(&service, || service.publish(&[B]), "a", &case);
     });
 }
 
@@ -154,17 +195,27 @@ fn step_3_a_group_applies_each_write_to_its_shard_once() {
     Simulation::new().run(0..1, || {
         let service = Service::with_groups(&[A]);
         service.publish(&[A]);
-        service.expect(A, &get(0), &GetReply::NoKey, FIRST_OWNER);
-        let why = "A write is reported as done, and so is its retry (`Group::write`).";
+        service.expect(A, &get(0), &GetReply::NoKey, &first_owner());
+        let case = Case::new(
+            "The owner of a shard gets an append, or a retry of one (`Group::write`).",
+            ENDLESS_RETRY,
+        );
         for (sequence, value) in [(1, "a"), (1, "a"), (2, "b"), (1, "a")] {
-            service.expect_done(A, &append(sequence, 0, value), why);
+            service.expect_done(A, &append(sequence, 0, value), &case);
         }
-        let why = "The client appended \"a\" and \"b\". Two more copies of the first request \
-            arrived, one of them after the second request (`Shard::write`).";
-        service.expect_value(A, 0, "ab", why);
+        let case = Case::new(
+            "A client appends \"a\" and \"b\". Two more copies of the first request arrive, one \
+             of them after the second request (`Shard::write`).",
+            "Clients see a retried append twice, or never see one that was reported as done.",
+        );
+        service.expect_value(A, 0, "ab", &case);
         let put = PutAppend { action: Action::Put, ..append(3, 0, "c") };
         service.call(A, &put);
-        service.expect_value(A, 0, "c", "A Put replaces the whole value (`Shard::write`).");
+        let case = Case::new(
+            "A key has the value \"ab\", and a client puts \"c\" (`Shard::write`).",
+            "Clients read a value that their writes do not explain.",
+        );
+        service.expect_value(A, 0, "c", &case);
     });
 }
 
@@ -173,17 +224,27 @@ fn step_3_a_group_serves_a_shard_only_while_it_owns_it() {
     Simulation::new().run(0..1, || {
         let service = Service::with_groups(&[A]);
         service.publish(&[A, Gid::NONE]);
-        service.expect_configuration(A, 1, "Its leader must submit the first configuration.");
-        let why = "The group does not own that shard (`Group::served`).";
-        service.expect(A, &append(1, 1, "a"), &PutAppendReply::WrongGroup, why);
+        service.expect_configuration(A, 1, &first_configuration());
+        let case = Case::new(
+            "Group 100 does not own shard 1 (`Group::served`).",
+            "The shard's owner never sees a write that another group accepts.",
+        );
+        service.expect(A, &append(1, 1, "a"), &PutAppendReply::WrongGroup, &case);
         service.publish(&[A, A, Gid::NONE]);
-        service.expect_done(A, &append(1, 1, "a"), FIRST_OWNER);
-        let why = "The group refused this append before it owned the shard, and then got it \
-            again. A refused request must not count as applied.";
-        service.expect_value(A, 1, "a", why);
+        service.expect_done(A, &append(1, 1, "a"), &first_owner());
+        let case = Case::new(
+            "The group refused an append before it owned the shard, and then got it again. A \
+             refused request must not count as applied.",
+            "An append that was reported as done is lost, or takes effect twice.",
+        );
+        service.expect_value(A, 1, "a", &case);
         service.publish(&[Gid::NONE]);
-        let why = "The group has left. It keeps the contents, but must no longer serve them.";
-        service.expect(A, &get(1), &GetReply::WrongGroup, why);
+        let case = Case::new(
+            "Group 100 has left. It keeps the contents of shard 1, but no longer owns it.",
+            STALE_READ,
+        )
+        .shown_by("lesson-shard-old-owner", "4B");
+        service.expect(A, &get(1), &GetReply::WrongGroup, &case);
     });
 }
 
@@ -192,13 +253,23 @@ fn step_4_a_shard_moves_with_its_values_and_its_requests() {
     Simulation::new().run(0..1, || {
         let service = two_groups();
         service.publish(&[B]);
-        service.expect_value(B, 0, "a", MOVED);
-        service.expect_done(B, &append(1, 0, "a"), "A retry of an applied write is done.");
-        let why = "The client sent the same append to the old group and then to the new one. \
-            The record of requests must move with the shard.";
-        service.expect_value(B, 0, "a", why);
-        let why = "The old group must stop serving a shard before it sends it.";
-        service.expect(A, &get(0), &GetReply::WrongGroup, why);
+        service.expect_value(B, 0, "a", &moved());
+        let case =
+            Case::new("Group 101 gets a retry of a write that group 100 applied.", ENDLESS_RETRY);
+        service.expect_done(B, &append(1, 0, "a"), &case);
+        let case = Case::new(
+            "A client sends the same append of \"a\" to the old group and then to the new one. \
+             The record of requests must move with the shard.",
+            "Clients read a text twice that was appended only once.",
+        )
+        .shown_by("lesson-shard-retried-write", "4B");
+        service.expect_value(B, 0, "a", &case);
+        let case = Case::new(
+            "Shard 0 has moved from group 100 to group 101, which already serves it.",
+            STALE_READ,
+        )
+        .shown_by("lesson-shard-old-owner", "4B");
+        service.expect(A, &get(0), &GetReply::WrongGroup, &case);
     });
 }
 
@@ -213,11 +284,15 @@ fn step_4_a_shard_that_arrives_again_replaces_nothing() {
         thread::sleep(Duration::from_millis(500));
         service.set_links(A, B, &LinkFaults::default());
         if !is_done {
-            service.expect_done(B, &write, MOVED);
+            service.expect_done(B, &write, &moved());
         }
-        let why = "The replies to the old group were lost, so it sent the shard again after the \
-            new group had appended \"b\". Install a shard only while the group `awaits` it.";
-        service.expect_value(B, 0, "ab", why);
+        let case = Case::new(
+            "Replies are lost during a move, so shard 0 may arrive again after its new group has \
+             appended \"b\". Install a shard only while the group `awaits` it.",
+            "The second copy erases a write that was reported as done.",
+        )
+        .shown_by("lesson-shard-late-install", "4B");
+        service.expect_value(B, 0, "ab", &case);
     });
 }
 
@@ -234,19 +309,24 @@ fn step_5_the_old_group_deletes_a_shard_but_only_after_it_has_arrived() {
     Simulation::new().run(0..1, || {
         let mut service = Service::with_groups(&[A]);
         service.publish(&[A, B]);
-        service.expect_done(A, &append(1, 0, "precious"), FIRST_OWNER);
+        service.expect_done(A, &append(1, 0, "precious"), &first_owner());
         service.publish(&[B]);
         thread::sleep(Duration::from_millis(500));
         service.start(&[(B, None)]);
-        let why = "The new group was down at first. The old group must keep the shard, and send \
-            it again and again, until the new group has confirmed it.";
-        service.expect_value(B, 0, "precious", why);
-        assert!(
-            within(SOON, || !stores(&service, A, "precious")),
-            "group {B} serves shard 0, but group {A} still stores it. `ShardKv::transfer` must \
-             submit the deletion, and `Group::delete` must apply it.\n{}",
-            service.report()
+        let case = Case::new(
+            "Shard 0 moves to group 101, which is down at first. The old group must keep the \
+             shard, and the transfer must be retried until it is confirmed.",
+            "A short outage of the new group loses the shard, or blocks it forever.",
         );
+        service.expect_value(B, 0, "precious", &case);
+        if !within(SOON, || !stores(&service, A, "precious")) {
+            let case = Case::new(
+                "Shard 0 has moved, and group 101 serves it. `ShardKv::transfer` must submit the \
+                 deletion, and `Group::delete` must apply it.",
+                "A group's memory and snapshots keep every shard that it has ever owned.",
+            );
+            service.fail(&case, "group 100 still stores the shard's value", "the value is gone");
+        }
     });
 }
 
@@ -254,20 +334,23 @@ fn step_5_the_old_group_deletes_a_shard_but_only_after_it_has_arrived() {
 fn step_5_shards_survive_several_configurations_in_a_row() {
     Simulation::new().run(0..1, || {
         let service = two_groups();
-        service.expect_done(B, &append(2, 1, "b"), FIRST_OWNER);
+        service.expect_done(B, &append(2, 1, "b"), &first_owner());
         service.publish(&[B, A, B]);
         service.publish(&[Gid::NONE]);
         service.publish(&[A, B]);
         service.publish(&[B, A, B]);
-        let why = "The groups swap two shards, all leave, join again, and swap once more. A group \
-            goes on when it has received and deleted all that moves. It confirms a shard of an \
-            earlier configuration too (`Group::has_received`).";
+        let case = Case::new(
+            "The groups swap two shards, all leave, join again, and swap once more. A group goes \
+             on when it has received and deleted all that moves. It confirms a shard of an \
+             earlier configuration too (`Group::has_received`).",
+            "After several quick changes, groups wait for each other forever, or lose a shard.",
+        );
         // Each move takes its time.
         within(SOON, || service.call(B, &get(0)) == Some(GetReply::Value("a".to_owned())));
-        service.expect_configuration(A, 5, why);
-        service.expect_configuration(B, 5, why);
-        service.expect_value(B, 0, "a", why);
-        service.expect_value(A, 1, "b", why);
+        service.expect_configuration(A, 5, &case);
+        service.expect_configuration(B, 5, &case);
+        service.expect_value(B, 0, "a", &case);
+        service.expect_value(A, 1, "b", &case);
     });
 }
 
@@ -281,10 +364,13 @@ fn step_5_a_group_that_has_gone_on_still_confirms_a_shard() {
         let has_gone_on = |server: &ShardKv| server.rsm.look(|group| group.config.number) == 3;
         within(SOON, || service.groups[&B].iter().all(has_gone_on));
         service.set_links(A, B, &LinkFaults::default());
-        let why = "The replies to the old group were lost until the new group was in the next \
-            configuration. The new group must still confirm the shard (`Group::has_received`), so \
-            that the old group deletes it and goes on.";
-        service.expect_configuration(A, 3, why);
+        let case = Case::new(
+            "The replies to the old group are lost until the new group is in the next \
+             configuration. The new group must still confirm the shard (`Group::has_received`), \
+             so that the old group deletes it and goes on.",
+            STUCK,
+        );
+        service.expect_configuration(A, 3, &case);
     });
 }
 
@@ -293,13 +379,16 @@ fn step_6_a_group_that_is_down_holds_up_only_its_own_shards() {
     Simulation::new().run(0..1, || {
         let service = Service::with_groups(&[A, B]);
         service.publish(&[A, DOWN, B]);
-        service.expect_done(A, &append(1, 0, "a"), FIRST_OWNER);
-        service.expect_done(B, &append(2, 2, "b"), FIRST_OWNER);
+        service.expect_done(A, &append(1, 0, "a"), &first_owner());
+        service.expect_done(B, &append(2, 2, "b"), &first_owner());
         service.publish(&[B]);
-        let why = "Shard 1 cannot arrive, because its old group is down. The group must serve \
-            the shards that it has all the same.";
-        service.expect_value(B, 0, "a", why);
-        service.expect_value(B, 2, "b", why);
+        let case = Case::new(
+            "Group 101 keeps shard 2, and gets shard 0 from group 100. Shard 1 cannot arrive, \
+             because its old group is down.",
+            "One group that is down also blocks shards that it has never owned.",
+        );
+        service.expect_value(B, 0, "a", &case);
+        service.expect_value(B, 2, "b", &case);
     });
 }
 
@@ -311,7 +400,7 @@ fn step_6_a_restarted_group_goes_on_although_no_client_calls_it() {
         let mut service = Service::new();
         service.start(&[(A, always), (B, always)]);
         service.publish(&[A, B]);
-        service.expect_done(A, &append(1, 0, "a"), FIRST_OWNER);
+        service.expect_done(A, &append(1, 0, "a"), &first_owner());
         service.set_links(A, B, &LinkFaults::cut(Cut::Requests));
         service.set_links(B, A, &LinkFaults::cut(Cut::Requests));
         service.publish(&[B]);
@@ -319,16 +408,22 @@ fn step_6_a_restarted_group_goes_on_although_no_client_calls_it() {
 
         let mut service = service.crash();
         service.start(&[(A, always), (B, None)]);
-        let why = "All servers restarted during the move. A new leader must resume it.";
-        service.expect_value(B, 0, "a", why);
+        let case = Case::new(
+            "All servers restart while shard 0 moves. A new leader must resume the move.",
+            UNREACHABLE,
+        );
+        service.expect_value(B, 0, "a", &case);
         thread::sleep(Duration::from_secs(1));
 
         let mut service = service.crash();
         service.start(&[(A, always), (B, None)]);
         service.publish(&[A, B]);
-        let why = "All servers restarted, and then shard 0 was to move back. The log of group 101 \
-            has the shard's arrival, but a new leader commits that only with a command of its \
-            own term (figure 8). No client sends one, so the leader must (`ShardKv::run_leading`).";
-        service.expect_value(A, 0, "a", why);
+        let case = Case::new(
+            "All servers restart, and then shard 0 is to move back. The log of group 101 has the \
+             shard's arrival, but a new leader commits that only with a command of its own term \
+             (figure 8). No client sends one, so the leader must (`ShardKv::run_leading`).",
+            "Group 101 never goes on, so the shard's clients wait at group 100 forever.",
+        );
+        service.expect_value(A, 0, "a", &case);
     });
 }

@@ -8,6 +8,7 @@ use std::time::Instant;
 
 use kvraft1::message::Reply;
 use kvsrv1::Store;
+use labrpc::step_test::Case;
 use labrpc::{ClientEnd, Fact, Server, Transport};
 use parking_lot::{Mutex, MutexGuard};
 
@@ -70,9 +71,7 @@ impl World {
 
     /// Moves the shard of `KEY`, without a controller.
     pub(super) fn move_shard(&mut self, from: Gid, to: Gid, number: u64) {
-        let Outcome::Frozen(keys) = take(self.group(from), number, Step::Freeze) else {
-            panic!("a group must freeze a shard that it serves: see step 4 of 5A")
-        };
+        let keys = freeze(self.group(from), number);
         take(self.group(to), number, Step::Install(keys));
         take(self.group(from), number, Step::Delete);
     }
@@ -87,7 +86,8 @@ impl Service {
     pub(super) fn without_keys() -> Service {
         let service = Service::default();
         let init = |controller: &mut ShardCtrler| controller.init_config(&config(1, &[]));
-        service.start_controller(Fault::None, init).finish("`init_config` must return");
+        let task = service.start_controller(Fault::None, init);
+        task.finish("A controller calls `init_config` on an empty store.");
         service
     }
 
@@ -120,38 +120,43 @@ impl Service {
     pub(super) fn publish(&self, config: &Config) {
         let (_, version) = self.stored("current");
         let put = Put { key: "current".into(), value: config.to_text(), version };
-        self.lock().store.put(put).expect("the key's own version must fit");
+        let case = Case::new(
+            format!(
+                "A client reads version {version} of a key from your `Store`, and puts with that \
+                 version."
+            ),
+            "Controllers cannot publish a configuration.",
+        );
+        case.expect("the answer", self.lock().store.put(put), Ok(()));
     }
 
     /// Queries with a fresh controller.
     pub(super) fn current(&self) -> Config {
-        self.start_controller(Fault::None, ShardCtrler::query).finish("`query` must return")
+        self.start_controller(Fault::None, ShardCtrler::query).finish("A controller calls `query`.")
     }
 
     /// Makes a change with a fresh controller.
     pub(super) fn change(&self, new: &Config) {
-        self.start_change(new, Fault::None).finish("`change_config_to` must return");
+        let situation = format!("A controller calls `change_config_to` with {}.", describe(new));
+        self.start_change(new, Fault::None).finish(&situation);
     }
 
     /// Recovers with a fresh controller.
     pub(super) fn recover(&self) {
         let recovery = self.start_controller(Fault::None, ShardCtrler::init_controller);
-        recovery.finish("`init_controller` must return while all groups are up");
+        recovery.finish("A controller calls `init_controller` while all groups are up.");
     }
 
     /// Checks that this configuration is current, and that exactly its owners serve both keys.
-    pub(super) fn check(&self, expected: &Config, why: &str) {
-        let number = expected.number;
-        assert_eq!(self.current(), *expected, "{why}: configuration {number} must be current");
+    #[track_caller]
+    pub(super) fn check(&self, expected: &Config, case: &Case) {
+        expect_config("`query` returns", &self.current(), expected, case);
         for key in [KEY, OTHER_KEY] {
             let owner = expected.shards[shard_of(key)];
             for gid in 1..=3 {
                 let outcome = get(self.lock().group(gid), key);
                 let right = if gid == owner { found(1) } else { Outcome::WrongGroup };
-                assert_eq!(
-                    outcome, right,
-                    "{why}: group {owner} owns {key}; group {gid} was asked"
-                );
+                case.expect(&format!("the outcome of get({key:?}) at group {gid}"), outcome, right);
             }
         }
     }
@@ -208,6 +213,18 @@ impl Service {
     }
 }
 
+fn describe(config: &Config) -> String {
+    format!("configuration {}, whose owners are {:?}", config.number, config.shards)
+}
+
+/// Fails unless the configurations are equal. Shows their servers only if nothing else differs.
+#[track_caller]
+pub(super) fn expect_config(source: &str, yours: &Config, expected: &Config, case: &Case) {
+    let show = |config| format!("{source} {}", describe(config));
+    case.require(show(yours) == show(expected), show(yours), show(expected));
+    case.expect("the configuration", yours, expected);
+}
+
 /// A clerk or a controller at work. If it is held and never finished, it is as good as dead.
 pub(super) struct Task<T> {
     client: Client,
@@ -218,23 +235,27 @@ impl<T> Task<T> {
     /// Waits until the client meets its fault, or returns. Returns whether it has met the fault.
     pub(super) fn meets_fault(&self) -> bool {
         let has_met_fault = || self.client.progress.lock().has_met_fault;
-        let why = "a controller must return while all groups are up";
-        wait_until(|| has_met_fault() || self.thread.is_finished(), why);
+        let situation = "A controller works while all groups are up, and no message is lost.";
+        wait_until(|| has_met_fault() || self.thread.is_finished(), situation);
         has_met_fault()
     }
 
-    /// Lets held requests go on, and waits for the result.
-    pub(super) fn finish(self, why: &str) -> T {
+    /// Lets held requests go on, and waits for the result. A failure begins with `situation`.
+    #[track_caller]
+    pub(super) fn finish(self, situation: &str) -> T {
         self.client.progress.lock().is_released = true;
-        wait_until(|| self.thread.is_finished(), why);
+        wait_until(|| self.thread.is_finished(), situation);
         self.thread.join().expect("a client must not panic")
     }
 }
 
-fn wait_until(condition: impl Fn() -> bool, why: &str) {
+#[track_caller]
+fn wait_until(condition: impl Fn() -> bool, situation: &str) {
+    let case = Case::new(situation, "The caller hangs, although every server that it needs is up.");
     let began = Instant::now();
     while !condition() {
-        assert!(began.elapsed() < LIMIT, "{why}, but it still runs after {LIMIT:?}");
+        let yours = format!("the call still runs after {LIMIT:?}");
+        case.require(began.elapsed() < LIMIT, yours, "the call returns");
         thread::sleep(TICK);
     }
 }
@@ -271,7 +292,13 @@ impl Client {
 
     fn make_end(&self) -> MakeEnd {
         let client = self.clone();
-        Arc::new(move |name| client.end(Some(name.parse().expect("a server has its group's name"))))
+        Arc::new(move |name| {
+            let Ok(gid) = name.parse() else {
+                let case = Case::new("A client calls `make_end`.", "Its calls reach no server.");
+                case.fail(format!("the name is {name:?}"), "the name is from `Config::groups`")
+            };
+            client.end(Some(gid))
+        })
     }
 
     /// Counts a request, waits while it is held, and returns its number.
@@ -312,7 +339,14 @@ impl Transport for Link {
         let is_lost = [Fault::LoseRequest(number), Fault::HoldAndLose(number)].contains(fault);
         if !is_down && !is_lost {
             let request = labrpc::Request { rpc: rpc.into(), bytes: bytes.into(), fact: None };
-            let reply = self.server.answer(request).expect("this server must handle the RPC");
+            let reply = self.server.answer(request).unwrap_or_else(|problem| {
+                let receiver = if self.gid.is_some() { "a group" } else { "the store" };
+                let case = Case::new(
+                    format!("A client sends {rpc} to {receiver}."),
+                    "A server cannot answer an RPC for which it has no handler.",
+                );
+                case.fail(problem, "groups get `UseKey` or `MoveShard`, the store `Get` or `Put`")
+            });
             if !is_mute && *fault != Fault::LoseReply(number) {
                 return reply;
             }
