@@ -27,6 +27,7 @@ mod portable;
 mod samples;
 mod seeds;
 mod shared_target;
+mod step_failures;
 mod translations;
 mod unrecorded;
 mod unsafe_code;
