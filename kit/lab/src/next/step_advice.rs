@@ -62,7 +62,11 @@ pub fn describe(steps: &Steps, number: usize) -> String {
         text += &paragraph("first", &words_of_step(page, earlier));
     }
     text += &paragraph("", &words_of_step(page, &step.row));
-    text += &reading(page, &step.row);
+    let failed_test = match &verdicts[number - 1] {
+        Verdict::Fails(failure) => Some(failure.test.as_str()),
+        _ => None,
+    };
+    text += &reading(page, &step.row, failed_test);
     text + &match &verdicts[number - 1] {
         Verdict::Fails(failure) => {
             let note = note_on_own_threads(part, language_of_user());
@@ -72,9 +76,9 @@ pub fn describe(steps: &Steps, number: usize) -> String {
     }
 }
 
-/// Names the sections of the guide that explain a step.
-fn reading(page: Option<&Page>, step: &StepRow) -> String {
-    let sections = page.map(|page| page.sections_of_step(step)).unwrap_or_default();
+/// Names the sections of the guide that explain a step, or the rule of its failed test.
+fn reading(page: Option<&Page>, step: &StepRow, test: Option<&str>) -> String {
+    let sections = page.map(|page| page.sections_for(step, test)).unwrap_or_default();
     sections.iter().map(|section| line("read", section)).collect()
 }
 
@@ -115,7 +119,7 @@ pub fn step_of_test(part: &Part, test: &str) -> String {
     let headline = headline(part, step.number, page.as_ref());
     paragraph("step", &say!("{test} needs {headline}", "{test} 需要 {headline}"))
         + &paragraph("", &words_of_step(page.as_ref(), &step))
-        + &reading(page.as_ref(), &step)
+        + &reading(page.as_ref(), &step, Some(test))
         + &paragraph(
             "note",
             &say!("The cause may also be in another step.", "原因也可能在别的步骤里。"),
