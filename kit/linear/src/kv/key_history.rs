@@ -169,6 +169,7 @@ impl<'a> KeyHistory<'a> {
         };
         match common {
             0 => format!("{expected}, but {found}"),
+            1 => format!("after 1 byte in common, {expected}, and {found}"),
             _ => format!("after {common} bytes in common, {expected}, and {found}"),
         }
     }
