@@ -20,6 +20,8 @@ steps! {
     Repeat { share: Percent, span: Span } "repeat {share} of the requests within {span}";
     /// For the whole run, the clients' wall clock advances only in ticks.
     CoarseClock {} "give the clients a coarse wall clock";
+    /// For the whole run, the clients write the values "a", "b" and so on.
+    Letters {} "use letters as values" Keys;
 }
 
 impl AnyStep {
@@ -33,7 +35,7 @@ impl AnyStep {
         match self {
             AnyStep::Step(step) => step.entry_count(),
             AnyStep::KillController {} => 1,
-            AnyStep::Repeat { .. } | AnyStep::CoarseClock {} => 0,
+            AnyStep::Repeat { .. } | AnyStep::CoarseClock {} | AnyStep::Letters {} => 0,
         }
     }
 
@@ -62,7 +64,7 @@ impl AnyStep {
             AnyStep::Step(KILL_IN_VERSION_1) if part.has_deaths() => None,
             AnyStep::Step(step) => Some(step.clone()),
             AnyStep::KillController {} => Some(KILL_IN_VERSION_1),
-            AnyStep::Repeat { .. } | AnyStep::CoarseClock {} => None,
+            AnyStep::Repeat { .. } | AnyStep::CoarseClock {} | AnyStep::Letters {} => None,
         }
     }
 }

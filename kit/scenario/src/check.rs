@@ -40,6 +40,8 @@ impl Totals {
             AnyStep::KillController {} if scenario.part.has_deaths() => {}
             AnyStep::Repeat { .. } if scenario.part.servers != Some(1) => {}
             AnyStep::CoarseClock {} if scenario.part.has_clients() => {}
+            AnyStep::Letters {}
+                if scenario.part.has(Feature::Keys) && !scenario.part.is_versioned() => {}
             _ => {
                 return Err(format!("part {} cannot play the action `{step}`", scenario.part.name));
             }

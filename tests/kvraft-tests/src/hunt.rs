@@ -17,7 +17,8 @@ pub(crate) fn play(scenario: &Script) -> ScenarioResult {
     let cluster = Cluster::new(servers, NetworkMode::Reliable, max_raft_state);
     let clients = ClientQueues::start(|number| cluster.make_client(number, cluster.servers()));
     let group = cluster.server_group().clone();
-    ::hunt::play_script(scenario, &mut KeyClients { group, clients, steps: KeySteps::default() });
+    let steps = KeySteps::of(scenario);
+    ::hunt::play_script(scenario, &mut KeyClients { group, clients, steps });
     cluster.finish()
 }
 

@@ -20,7 +20,7 @@ pub(crate) fn play(scenario: &Script) -> Groups {
     let mut workload = ShardClients {
         clients: ClientQueues::start(clerks),
         groups: groups.with_controllers().iter().map(|it| it.server_group().clone()).collect(),
-        key_steps: KeySteps::default(),
+        key_steps: KeySteps::of(scenario),
         config_steps: ConfigSteps::for_real_groups(),
     };
     ::hunt::play_script(scenario, &mut workload);

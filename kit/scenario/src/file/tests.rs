@@ -48,6 +48,7 @@ fn an_error_names_the_line_and_the_cause() {
     let files = [
         ("", "1: a scenario must begin with"),
         ("raftlab scenario 3", "1: this kit reads versions 1 and 2, not version 3"),
+        ("raftlab scenario 2\npart 2B\nstart 3 servers\nuse letters as values", "4: part 2B"),
         ("raftlab scenario 2\npart 4B\nstart 3 servers\nkill the controller", "4: part 4B cannot"),
         ("raftlab scenario 1\npart 6A", "2: expected `part` and one of 2A, "),
         ("raftlab scenario 1\npart 2A\n", "3: expected an action such as"),
