@@ -7,6 +7,7 @@ mod browser;
 mod contrast;
 mod guide;
 mod history;
+mod lesson;
 mod moving;
 mod ring;
 mod sample;

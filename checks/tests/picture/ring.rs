@@ -10,7 +10,7 @@ use trace::states::{Record, State};
 use trace::{Event, EventKind, Role};
 use viewer::{Commentary, Harm, Picture};
 
-fn all(browser: &mut Browser, selector: &str, property: &str) -> Vec<String> {
+pub fn all(browser: &mut Browser, selector: &str, property: &str) -> Vec<String> {
     let script =
         format!("[...document.querySelectorAll({selector:?})].map((it) => `${{{property}}}`)");
     serde_json::from_value(browser.value(&script)).expect("a list of texts")
@@ -109,7 +109,9 @@ fn the_ring_agrees_with_the_events_whenever_a_request_is_sent() {
 fn a_scenario_opens_at_its_start_and_plays_with_its_captions() {
     let Some((_, mut browser)) = played("film", "paper-figure-8") else { return };
     assert_eq!(browser.text("document.title"), "paper-figure-8, seed 0");
-    assert!(browser.text("page.byId('failure').textContent").starts_with("Figure 8 and"));
+    let top = all(&mut browser, "h1, .rule", "it.textContent");
+    assert!(top[0].contains("Either the rule is still in your code, or"), "{top:?}");
+    assert!(top[1].starts_with("Figure 8 and"), "{top:?}");
     assert!(all(&mut browser, "#event .text", "it.textContent")[0].starts_with("action 1: "));
     assert_eq!(browser.number("page.player.playing"), 0.0);
     assert_eq!(all(&mut browser, "[data-lane='2']", "it.textContent"), ["A"]);
@@ -122,7 +124,7 @@ fn a_scenario_opens_at_its_start_and_plays_with_its_captions() {
     assert_eq!(browser.text("page.byId('caption').textContent"), "after the last action: settle");
     browser.click_on("#rewind");
     browser.click_on("#forward");
-    assert_eq!(browser.number("page.view.chart.cursor"), 1.0);
+    assert_eq!(all(&mut browser, "#event .text", "it.textContent"), ["action 2: elect A"]);
     go_to_text(&mut browser, "action 11:");
     assert!(browser.text("page.byId('caption').textContent").ends_with("must not commit it"));
     done("film", browser);

@@ -106,6 +106,23 @@ fn concurrent_appends_are_given_no_order() {
 }
 
 #[test]
+fn a_wrong_read_names_the_right_value_only_if_no_write_overlaps_it() {
+    for overlaps in [false, true] {
+        let mut clients = Clients::after("S0 connected");
+        clients.begin_append(1, "a");
+        clients.answer(1, "", None);
+        if overlaps {
+            clients.begin_append(1, "b");
+        }
+        clients.call(2, "get", Some(About::Get { key: "k2".into() }));
+        let read = clients.answer(2, r#""aa""#, None);
+        clients.fail(vec![read]);
+        let picture = Picture { trace: Some(clients.0), ..Picture::default() };
+        assert_eq!(picture.wrong_read().is_none(), overlaps);
+    }
+}
+
+#[test]
 fn a_lock_with_two_holders_is_marked_instead_of_an_answer() {
     let mut clients = Clients::after("S0 connected");
     let taken = clients.put("held", 0, Some(true));

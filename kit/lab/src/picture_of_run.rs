@@ -1,6 +1,7 @@
 //! `lab picture`: draws a run, a file of events or a history as a page for the browser.
 
 mod film;
+mod lesson;
 
 use crate::exit::{CommandError, Exit};
 use crate::findings::{KeptRun, run_in};
@@ -53,18 +54,39 @@ pub fn picture(course: &Course, path: &Path) -> Result<PathBuf, CommandError> {
     if let (Some(origin), Some(run)) = (&origin, &run)
         && origin.test.scenario.is_some()
     {
-        let played_on = match add_harm(course, &mut picture, origin, folder, run) {
-            Ok(played_on) => played_on,
-            Err(error) if matches!(error.exit, Exit::Interrupted(_)) => return Err(error),
-            Err(error) => {
-                eprintln!("warning: the picture ends at the failure: {}", error.message);
-                None
-            }
-        };
-        let answers = wrong_answers(played_on.as_ref().unwrap_or(run));
-        eprint!("{}", summary_of_film(&picture, origin, run, &answers));
+        complete_film(course, &mut picture, origin, folder, run)?;
     }
     write(picture, path)
+}
+
+/// Adds the harm and the lesson to the picture of a scenario, and prints them.
+fn complete_film(
+    course: &Course,
+    picture: &mut Picture,
+    origin: &Origin,
+    folder: &Path,
+    run: &Run,
+) -> Result<(), CommandError> {
+    let played_on = match add_harm(course, picture, origin, folder, run) {
+        Ok(played_on) => played_on,
+        Err(error) if matches!(error.exit, Exit::Interrupted(_)) => return Err(error),
+        Err(error) => {
+            eprintln!("warning: the picture ends at the failure: {}", error.message);
+            None
+        }
+    };
+    let is_of_guide = course.test(&origin.test.name).is_some_and(|(part, _)| part.has_examples());
+    if is_of_guide && origin.warning().is_none() {
+        let harmed = if film::can_play_on(origin, run) { played_on.as_ref() } else { Some(run) };
+        picture.commentary.lesson = lesson::of(run, harmed, picture);
+    }
+    let wrong_read = picture.commentary.lesson.as_ref().and_then(|_| picture.wrong_read());
+    let answers = match wrong_read {
+        Some(sentence) => format!("        {sentence}\n"),
+        None => wrong_answers(played_on.as_ref().unwrap_or(run)),
+    };
+    eprint!("{}", summary_of_film(picture, origin, run, &answers));
+    Ok(())
 }
 
 /// Says how a film ends, because the terminal may have no browser.
@@ -72,7 +94,8 @@ fn summary_of_film(picture: &Picture, origin: &Origin, run: &Run, answers: &str)
     let mut text = format!("{}  {}, seed {}\n", run.word(), origin.test.name, run.seed);
     let commentary = &picture.commentary;
     let harm = commentary.harm.as_ref().map(|harm| &harm.what);
-    for (label, words) in [("  what  ", commentary.what.as_ref()), ("  harm  ", harm)] {
+    let what = commentary.what.as_ref().or(commentary.lesson.as_ref().map(|it| &it.outcome));
+    for (label, words) in [("  what  ", what), ("  harm  ", harm)] {
         let lines = words.into_iter().flat_map(|it| wrapped(it, 80, [label, "        "]));
         text.extend(lines.map(|line| line + "\n"));
     }

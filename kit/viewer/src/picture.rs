@@ -75,6 +75,19 @@ pub struct Commentary {
     pub comments: Vec<String>,
     /// Set if the events go on past the failure.
     pub harm: Option<Harm>,
+    /// Set if the run is an experiment of the guide.
+    pub lesson: Option<Lesson>,
+}
+
+/// The first lines of an experiment's picture. They take the place of the report, which is folded.
+#[derive(Debug, Clone, Default, Serialize)]
+pub struct Lesson {
+    /// The harm, or that the run shows none.
+    pub outcome: String,
+    /// The property that the harm violates.
+    pub expected: Option<String>,
+    /// The earlier violation that has led to the harm.
+    pub cause: Option<String>,
 }
 
 /// The end of a film that plays on past a broken rule.
@@ -99,6 +112,13 @@ impl Picture {
             let rows = max_rows.min(self.max_event_count());
             max_rows = rows * (PAGE_BYTES / 1000 * 19 / 20) / (html.len() / 1000);
         }
+    }
+
+    /// Describes the failure in one sentence, if it is a read for which only one value was right.
+    pub fn wrong_read(&self) -> Option<String> {
+        let trace = self.trace.as_ref()?;
+        let rows = rows::rows(trace, None);
+        service::Service::of(trace, &rows, &vec![true; rows.len()])?.wrong_read()
     }
 
     fn title(&self) -> String {

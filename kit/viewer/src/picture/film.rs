@@ -15,6 +15,8 @@ pub struct Film {
     cuts: Vec<(usize, Vec<Link>)>,
     /// The row of each step of a scenario, its number, and the servers that play the letters.
     scenes: Vec<(usize, Option<usize>, Vec<usize>)>,
+    /// The index of the log entry that the last violation concerns.
+    damaged_index: Option<u64>,
 }
 
 /// A caller, a receiver, and whether a partition is between them.
@@ -40,6 +42,9 @@ impl Film {
             }
             if let EventKind::Sent { call } = &event.what {
                 last_call = last_call.max(call.number);
+            }
+            if let EventKind::Violated { index, .. } = &event.what {
+                film.damaged_index = *index;
             }
             let count = cuts.len();
             cuts.retain(|cut| !cut.has_ended_by(event));

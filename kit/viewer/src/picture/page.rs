@@ -69,6 +69,11 @@ const GROUPS_SCRIPT: &str = include_str!("page/groups.js");
 const SERVICE_STYLE: &str = include_str!("page/service.css");
 const SERVICE_SCRIPT: &str = include_str!("page/service.js");
 
+/// The parts that only an experiment of the guide needs.
+const LESSON_STYLE: &str = include_str!("page/lesson.css");
+const LESSON_SCRIPT: &str =
+    concat!(include_str!("page/lesson_words.js"), include_str!("page/lesson.js"));
+
 pub fn page(title: &str, data: &Data<'_>) -> String {
     let json = serde_json::to_string(data).expect("cannot serialize the page's data");
     let (groups_style, groups_script) = match data.has_groups() {
@@ -79,12 +84,17 @@ pub fn page(title: &str, data: &Data<'_>) -> String {
         true => (SERVICE_STYLE, SERVICE_SCRIPT),
         false => ("", ""),
     };
+    let (lesson_style, lesson_script) = match data.commentary.lesson {
+        Some(_) => (LESSON_STYLE, LESSON_SCRIPT),
+        None => ("", ""),
+    };
+    let style = [STYLE, groups_style, service_style, lesson_style].concat();
     let [first @ .., start] = SCRIPTS;
-    let scripts = first.concat() + groups_script + service_script + start;
+    let scripts = first.concat() + groups_script + service_script + lesson_script + start;
     // The data's element would end at the first `</script`, and `<!--` changes how it is parsed. A
     // string may contain either, so each `<` is escaped, which does not change the JSON value.
     HTML.replace("<!-- title -->", &title.replace('&', "&amp;").replace('<', "&lt;"))
-        .replace("<!-- style -->", &compact(&[STYLE, groups_style, service_style].concat()))
+        .replace("<!-- style -->", &compact(&style))
         .replace("<!-- scripts -->", &compact(&scripts))
         .replace("<!-- data -->", &json.replace('<', "\\u003c"))
 }

@@ -47,6 +47,8 @@ struct Operation {
     is_wrong: bool,
     #[serde(skip)]
     is_omitted: bool,
+    #[serde(skip)]
+    is_get: bool,
 }
 
 impl Service {
@@ -74,6 +76,7 @@ impl Service {
                         key: key.map(shortened),
                         shard: key.and_then(|key| shard_of(&trace.header, key)),
                         called: place,
+                        is_get: matches!(about, Some(About::Get { .. })),
                         ..Operation::default()
                     });
                 }
@@ -94,6 +97,21 @@ impl Service {
         }
         service.operations.retain(|operation| !operation.is_omitted && !operation.text.is_empty());
         (!service.operations.is_empty()).then_some(service)
+    }
+
+    /// Describes the wrong read, if the previous answer leaves only one value that it could return.
+    /// That is so if no write has overlapped either of the two operations.
+    pub fn wrong_read(&self) -> Option<String> {
+        let wrong = self.operations.iter().find(|it| it.is_wrong && it.is_get)?;
+        let of_key = self.operations.iter().filter(|it| it.key == wrong.key);
+        let earlier = of_key.filter(|it| it.returned < wrong.returned);
+        let expected = earlier.max_by_key(|it| it.returned)?.value.as_ref()?.certain_text()?;
+        let read = wrong.value.as_ref()?.certain_text().filter(|read| *read != expected)?;
+        let key = wrong.key.as_ref()?;
+        Some(format!(
+            "Client {}'s get of key {key:?} returned {read} but the value was {expected}",
+            wrong.client
+        ))
     }
 
     /// Notes who has a lock or a shard.

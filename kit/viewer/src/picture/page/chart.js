@@ -94,7 +94,7 @@ class Chart {
     this.canvas.height = Math.round(clientHeight * scale);
     this.context.setTransform(scale, 0, 0, scale, 0, 0);
     this.placeLanes();
-    if (isFirst && clientHeight) this.reveal(this.cursor, 0.75);
+    if (isFirst && clientHeight) this.reveal(this.cursor, page.lesson ? 0.9 : 0.75);
     // Paint immediately, because the canvas is empty now.
     this.paint();
   }
@@ -138,6 +138,7 @@ class Chart {
       return hasText ? own + this.rowLabels.extraPixels(row) / ROW_PIXELS : own;
     });
     const after = this.rows.tops;
+    this.finalTops = after;
     const keep = () => { this.scroll += this.middle(anchor) - y; };
     cancelAnimationFrame(this.moving);
     if (!moves || !before[this.rows.count] || !this.height || prefersStillness()) {
@@ -186,6 +187,9 @@ class Chart {
   /** Scrolls until a row is in view. `share` says where, if the row is not in view yet. */
   reveal(row, share = null) {
     if (!this.height) return;
+    // Rows that are still moving would scroll back to their anchor.
+    cancelAnimationFrame(this.moving);
+    this.rows.tops = this.finalTops ?? this.rows.tops;
     const y = this.middle(row);
     if (share === null && y > 40 && y < this.height - 40) return this.draw();
     this.scroll += y - this.height * (share ?? (y < 40 ? 0.3 : 0.7));

@@ -26,11 +26,7 @@ function storyRows({ report, wrong }, run) {
 function buttonToRow(page, label, row) {
   const button = element("button", "", label);
   button.title = "Go to this event";
-  button.onclick = () => {
-    page.open(0);
-    page.view.choose(row);
-    page.view.chart.reveal(row, 0.6);
-  };
+  button.onclick = () => page.goTo(row);
   return button;
 }
 
@@ -87,6 +83,10 @@ function nameByLetters(data) {
   for (const row of commentary.report) row[1] = rename(row[1]);
   commentary.wrong = rename(commentary.wrong);
   if (commentary.harm) commentary.harm.what = rename(commentary.harm.what);
+  if (commentary.lesson) {
+    commentary.lesson.outcome = rename(commentary.lesson.outcome);
+    commentary.lesson.cause = rename(commentary.lesson.cause);
+  }
   data.failure = rename(data.failure);
   if (data.history) data.history.reason = rename(data.history.reason);
 }
@@ -94,7 +94,7 @@ function nameByLetters(data) {
 /** If a film plays on past a broken rule, offers both moments. */
 function showMoments(page, run) {
   const { broken, commentary: { harm } } = page.data;
-  if (!harm) return;
+  if (!harm || page.lesson) return;
   const button = (label, row) => buttonToRow(page, `${label} at ${run.clock(row)} s`, row);
   page.byId("moments").append(button("Violation", broken), button("Harm", run.count - 1),
     element("b", "bad", harm.what.split("\n", 1)[0]));

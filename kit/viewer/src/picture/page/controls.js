@@ -89,7 +89,7 @@ function listenToKeys(page) {
     ArrowUp: () => page.view.step(-1), ArrowLeft: () => page.view.step(-1),
     PageDown: () => page.view.chart.scrollBy(page.view.chart.height * 0.8),
     PageUp: () => page.view.chart.scrollBy(-page.view.chart.height * 0.8),
-    Home: () => page.view.go(0), End: () => page.view.go(page.view.subject.count - 1),
+    Home: () => page.view.rewind(), End: () => page.view.go(page.view.subject.count - 1),
     n: () => page.view.stop(1), p: () => page.view.stop(-1), x: () => page.view.toFailure(),
     Enter: () => page.view.choose(page.view.chart.cursor), Escape: () => page.view.choose(null),
     f: () => page.byId("fold").click(),

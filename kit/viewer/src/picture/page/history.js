@@ -47,7 +47,7 @@ class History {
 
   clock(row, isShort) {
     if (this.data.unit === "line") return `${this.times[row]}`;
-    return this.times[row].toFixed(isShort ? 3 : 4);
+    return this.times[row].toFixed(isShort || page.lesson ? 3 : 4);
   }
 
   isStop(row) { return this.stops.includes(row); }

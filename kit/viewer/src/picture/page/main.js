@@ -7,6 +7,8 @@ const page = {
     readColors();
     const data = JSON.parse(this.byId("data").textContent);
     this.data = data;
+    const isLesson = data.commentary.lesson && data.runs[0]?.film.scenes.length;
+    if (isLesson) simplify(data);
     if (isFilm(data)) nameByLetters(data);
     document.body.classList.toggle("film", isFilm(data));
     const runs = data.runs.map((run) => new Run(run));
@@ -24,6 +26,7 @@ const page = {
     this.map = new RunMap(this.byId("map"));
     this.views = viewsOf(data, runs, this);
     if (run?.count) this.player = new Player(this.views[0].views[0], this);
+    if (isLesson) this.lesson = new Lesson(this, run);
     showReport(this, run);
     showMoments(this, run);
     showHelp(this);
@@ -31,6 +34,7 @@ const page = {
     this.listen();
     listenToKeys(this);
     this.open(0);
+    this.lesson?.begin();
     performance.mark("drawn");
   },
 
@@ -65,6 +69,13 @@ const page = {
       view.begin((this.hasFailed && !this.data.commentary.harm) || !view.subject.states);
     }
     this.show(this.view);
+  },
+
+  /** Shows a row in the timeline, the ring and the tables, and highlights what led to it. */
+  goTo(row) {
+    this.open(0);
+    this.view.choose(row);
+    this.view.chart.reveal(row, 0.6);
   },
 
   /** Updates the panel for the cursor of a view. */

@@ -18,7 +18,7 @@ class Player {
     choice.append(...groups.map(({ name }) => element("option", "", name)));
     choice.onchange = () => this.seek(this.position, view.chart.cursor);
     page.byId("play").onclick = () => this.toggle();
-    page.byId("rewind").onclick = () => view.go(0);
+    page.byId("rewind").onclick = () => view.rewind();
     page.byId("back").onclick = () => view.step(-1);
     page.byId("forward").onclick = () => view.step(1);
     // The row at the cursor may be of a hidden kind.
@@ -56,10 +56,11 @@ class Player {
     const { view, film, page } = this;
     const { isServiceScenario, service } = view.subject;
     // The page has opened at the failure, but the reader has yet to see what the clients did.
-    if (isServiceScenario && view.chart.past && view.chart.cursor === view.openedAt) view.go(0);
+    const isAtOpening = view.chart.past && view.chart.cursor === view.openedAt;
+    if (isServiceScenario && isAtOpening) view.rewind();
     if (view.chart.past) view.choose(null);
     const story = film.positions[view.epilogue] ?? film.length;
-    if (this.position === story || this.position >= film.length) view.go(0);
+    if (this.position === story || this.position >= film.length) view.rewind();
     // The film stops at a broken rule, so that the reader can predict the harm, and at a wrong
     // answer, which the test may notice much later.
     const rows = [page.data.broken, service?.wrong?.returned];

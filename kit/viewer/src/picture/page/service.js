@@ -19,12 +19,10 @@ class Service {
 
   tablesAt(row) {
     const called = this.operations.filter((operation) => operation.called <= row);
-    return [
-      ...this.clientTable(called, row),
-      ...this.keyTable(called, row),
-      ...this.lockTable(row),
-      ...this.ownerTable(row),
-    ];
+    const clients = this.clientTable(called, row);
+    const contents = [...this.keyTable(called, row), ...this.lockTable(row)];
+    const tables = page.lesson ? [...contents, ...clients] : [...clients, ...contents];
+    return [...tables, ...this.ownerTable(row)];
   }
 
   /** The latest operations, the last one of each client, and those that prove the failure. */
@@ -147,7 +145,10 @@ function latestBy(operations, field) {
 }
 
 function valueText({ value }) {
-  const text = `${value.lacks_start ? "… + " : ""}${value.pieces.join(" + ")}`;
+  const sum = value.pieces.join(" + ");
+  // The values of a lesson are short enough to read as one string.
+  const pieces = page.lesson ? sum.replaceAll('" + "', "") : sum;
+  const text = `${value.lacks_start ? "… + " : ""}${pieces}`;
   return value.version === null ? text : `${text}, version ${value.version}`;
 }
 

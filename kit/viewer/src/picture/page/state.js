@@ -44,7 +44,7 @@ function showState(panel, run, row, first = run.groups[0]) {
   panel.replaceChildren(
     ...run.shardsAt?.(row, at) ?? [],
     element("h2", "", run.hasViews ? "State of the servers, from your view"
-      : "Known state of the servers"),
+      : "Known state of the servers", page.lesson?.legendAt(row)),
     ...groups.map((group) => groupTable(run, group, row, at, width)));
 }
 
@@ -61,6 +61,7 @@ function groupTable(run, { name, first, count }, row, at, width) {
   for (const server of servers) {
     const line = serverRow(run, server, row, at, columns);
     if (!run.knowsApplied) line.lastChild.textContent = "–";
+    page.lesson?.markDamage(line, { run, server, row, columns });
     body.append(line);
     const books = leaderRow(run, run.states[server], row, at, columns.length + 4);
     if (books) body.append(books);

@@ -4,7 +4,7 @@
 const FILTERS = [
   ["v", "Votes"], ["e", "Entries"], ["h", "Heartbeats"], ["s", "Snapshots"], ["c", "Clients"],
   ["m", "Other messages"], ["p", "Polling"], ["g", "Shards"], ["r", "Changes"], ["d", "Disk"],
-  ["a", "Service"], ["l", "Log"], ["tkfu", "Test, faults"],
+  ["a", "Service"], ["l", "Log"], ["tkfu", "Test, faults"], ["b", "Start-up"],
 ];
 
 Object.assign(Run.prototype, {
@@ -19,7 +19,7 @@ Object.assign(Run.prototype, {
     return this.stops[at] === row;
   },
 
-  clock(row, isShort) { return this.times[row].toFixed(isShort ? 3 : 4); },
+  clock(row, isShort) { return this.times[row].toFixed(isShort || page.lesson ? 3 : 4); },
 
   /** The relative widths of the lanes. The clients have a lane only if there are any. */
   laneWeights(hidden) {

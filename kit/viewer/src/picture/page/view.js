@@ -23,6 +23,7 @@ class View {
     const heartbeats = subject.data.kinds?.split("h").length - 1;
     if (heartbeats > FEW_HEARTBEATS) this.hiddenKinds.add("h");
     this.hiddenKinds.add("p");
+    this.hiddenKinds.add("b");
     // The scenario of a service is about its clients, so Raft's details begin hidden.
     if (subject.isServiceScenario) {
       for (const kind of subject.groups.length > 1 ? "hrdve" : "hrd") this.hiddenKinds.add(kind);
@@ -62,6 +63,12 @@ class View {
     if (chart.rows.heights[row] <= FOLDED) this.lay(false);
     chart.reveal(row);
     this.page.show(this);
+  }
+
+  /** Goes to the first row, or past the start-up if that is hidden. */
+  rewind() {
+    const kinds = this.subject.data.kinds ?? "";
+    this.go(this.hiddenKinds.has("b") ? kinds.lastIndexOf("b") + 1 : 0);
   }
 
   /** Goes to the next or the previous visible row. If rows are folded, only those that led here

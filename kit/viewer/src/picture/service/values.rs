@@ -100,6 +100,15 @@ impl<'t> Values<'t> {
 }
 
 impl KeyValue {
+    /// Returns the whole value in quotes, if it has no version and no write has overlapped it.
+    pub fn certain_text(&self) -> Option<String> {
+        if self.version.is_some() || self.is_concurrent || self.lacks_start {
+            return None;
+        }
+        let pieces = self.pieces.iter().map(|piece| piece.strip_prefix('"')?.strip_suffix('"'));
+        Some(format!("\"{}\"", pieces.collect::<Option<String>>()?))
+    }
+
     fn of(value: &str, version: Option<u64>) -> KeyValue {
         KeyValue { pieces: vec![format!("{:?}", shortened(value))], version, ..KeyValue::default() }
     }
