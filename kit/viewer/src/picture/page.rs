@@ -35,7 +35,7 @@ const HTML: &str = include_str!("page/page.html");
 const STYLE: &str = concat!(include_str!("page/style.css"), include_str!("page/ring.css"));
 
 /// Each script comes after those that it needs.
-const SCRIPTS: [&str; 23] = [
+const SCRIPTS: [&str; 22] = [
     include_str!("page/data.js"),
     include_str!("page/past.js"),
     include_str!("page/rows.js"),
@@ -55,11 +55,13 @@ const SCRIPTS: [&str; 23] = [
     include_str!("page/player.js"),
     include_str!("page/history.js"),
     include_str!("page/view.js"),
-    include_str!("page/beside.js"),
     include_str!("page/keys.js"),
     include_str!("page/controls.js"),
     include_str!("page/main.js"),
 ];
+
+/// Only a page with two runs needs this script.
+const BESIDE_SCRIPT: &str = include_str!("page/beside.js");
 
 /// The parts that only a run with several groups needs. They extend the other parts.
 const GROUPS_STYLE: &str = include_str!("page/groups.css");
@@ -90,7 +92,8 @@ pub fn page(title: &str, data: &Data<'_>) -> String {
     };
     let style = [STYLE, groups_style, service_style, lesson_style].concat();
     let [first @ .., start] = SCRIPTS;
-    let scripts = first.concat() + groups_script + service_script + lesson_script + start;
+    let beside = if data.runs.len() > 1 { BESIDE_SCRIPT } else { "" };
+    let scripts = first.concat() + beside + groups_script + service_script + lesson_script + start;
     // The data's element would end at the first `</script`, and `<!--` changes how it is parsed. A
     // string may contain either, so each `<` is escaped, which does not change the JSON value.
     HTML.replace("<!-- title -->", &title.replace('&', "&amp;").replace('<', "&lt;"))

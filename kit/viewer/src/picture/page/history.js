@@ -130,9 +130,10 @@ function showOperation(panel, history, row) {
   const { operation, says } = history.events[row];
   if (!operation) return panel.replaceChildren(element("p", "text", says));
   const unit = history.data.unit === "line" ? "line " : "";
+  const time = (at) => (page.lesson ? at.toFixed(3) : at);
   const times = operation.return === null
-    ? `called at ${unit}${operation.call}, never returned`
-    : `${unit}${operation.call} to ${operation.return}`;
+    ? `called at ${unit}${time(operation.call)}, never returned`
+    : `${unit}${time(operation.call)} to ${time(operation.return)}`;
   const state = operation.state === null || operation.state === undefined ? null
     : element("p", "", "Value afterwards: ", element("code", "", operation.state));
   panel.replaceChildren(

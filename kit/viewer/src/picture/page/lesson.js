@@ -7,6 +7,8 @@ class Lesson {
     this.run = run;
     /** The test may notice a wrong answer much later than the client gets it. */
     this.harm = run.service?.wrong?.returned ?? run.count - 1;
+    // Raft's log lines would bury the few operations of the clients.
+    if (run.service) page.player.view.hiddenKinds.add("l");
   }
 
   begin() {
@@ -80,7 +82,7 @@ class Lesson {
   /** The harm may name a command, so a reader could take the number in an entry for one. */
   legendAt(row) {
     const hasEntries = this.run.states.some((state) => lastIndex(logAt(state, row)) > 0);
-    return this.page.hasFailed && hasEntries ? ". Each box is a log entry, and shows its term" : "";
+    return this.page.hasFailed && hasEntries ? ". The number in a log entry is its term" : "";
   }
 
   /** At the harm, marks a server's damaged entry, or its role if its term has another leader. */
