@@ -37,14 +37,14 @@ pub fn run_experiments(check: &CheckRun) -> Result<(), Problem> {
         for stage in stages {
             let lesson = Lesson::of(edition, stage.part)?;
             let mut results = Vec::new();
-            if solution == ANSWERS && !edition.shares(stage.part) {
+            if stage.solution == ANSWERS && !edition.shares(stage.part) {
                 results.push(run_example(&mut tree, stage.part, &stage.sources, &lesson));
             }
             tree.sources = stage.sources.clone();
             results
                 .extend(lesson.experiments.iter().map(|experiment| run_intact(&tree, experiment)));
             for experiment in &lesson.experiments {
-                for (run, sources) in experiment.break_rule(&stage.sources, solution)? {
+                for (run, sources) in experiment.break_rule(&stage.sources, stage.solution)? {
                     tree.sources = sources;
                     results.push(run_broken(&tree, run));
                 }

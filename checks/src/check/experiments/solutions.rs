@@ -1,8 +1,9 @@
 //! The code that a learner has at the end of each part.
 
 use crate::check::learner_tree::{LearnerTree, parts_of};
-use crate::check::learners::{after_step, is_shared};
+use crate::check::learners::{after_step, is_shared, patched};
 use crate::problem::Problem;
+use checks::tree::{read_text, root};
 use course::{Edition, Part};
 use handout::editions;
 use handout::solutions::Sources;
@@ -11,6 +12,11 @@ pub const ANSWERS: &str = "answers";
 
 /// The solutions in `checks/learners`. They lack the parts on request.
 pub const LEARNERS: [&str; 2] = ["first", "second"];
+
+/// The answers with the other protocol that the page of 4B offers: the new group fetches a shard.
+const FETCHING: &str = "fetching";
+const FETCHING_CRATE: &str = "shardkv";
+const FETCHING_PATCH: &str = "checks/learners/fetching.diff";
 
 /// A solution at the end of a part.
 pub struct Stage<'s> {
@@ -21,6 +27,14 @@ pub struct Stage<'s> {
     pub sources: Sources,
 }
 
+impl<'s> Stage<'s> {
+    fn new(edition: &Edition, part: &'s Part, solution: &'s str, sources: Sources) -> Stage<'s> {
+        let name = format!("{}-{}-{solution}", edition.name(), part.name);
+        Stage { name, part, solution, sources }
+    }
+}
+
+/// For 4B, the answers have a second stage, [`FETCHING`].
 pub fn after_each_part<'s>(
     edition: &'s Edition,
     solutions: &[&'s str],
@@ -46,9 +60,16 @@ pub fn after_each_part<'s>(
                     tree.sources = after_step(&tree.sources, solution, part, step)?;
                 }
             }
-            let name = format!("{}-{}-{solution}", edition.name(), part.name);
-            stages.push(Stage { name, part, solution, sources: tree.sources.clone() });
+            stages.push(Stage::new(edition, part, solution, tree.sources.clone()));
+            if solution == ANSWERS && part.student_crate() == FETCHING_CRATE {
+                stages.push(Stage::new(edition, part, FETCHING, with_fetching(&tree.sources)?));
+            }
         }
     }
     Ok(stages)
+}
+
+fn with_fetching(answers: &Sources) -> Result<Sources, Problem> {
+    let diff = read_text(&root().join(FETCHING_PATCH))?;
+    patched(answers, &diff).map_err(|problem| problem.at(FETCHING_PATCH))
 }
