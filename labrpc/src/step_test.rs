@@ -1,7 +1,7 @@
 //! Gives the failures of all step tests one form: the situation, both values, and the harm.
 
 use std::fmt::{Debug, Display};
-use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 
 /// A situation that a step test has set up, and what goes wrong if a solution mishandles it.
 pub struct Case {
@@ -56,6 +56,8 @@ impl Case {
 pub fn without_panic<T>(situation: impl Display, call: impl FnOnce() -> T) -> T {
     match catch_message(call) {
         Ok(value) => value,
+        // A `Case` inside the call has failed, and has already explained why.
+        Err(message) if message.contains("\nharm:  ") => resume_unwind(Box::new(message)),
         Err(message) => {
             let case = Case::new(situation, "A server crashes when it gets into this situation.");
             case.fail(format!("a panic: {message}"), "no panic")
@@ -88,4 +90,10 @@ fn a_solutions_panic_keeps_its_message() {
     assert_eq!(without_panic("S0 votes.", || 7), 7);
     let message = catch_message(|| without_panic("S0 votes.", || panic!("no vote")));
     assert!(message.unwrap_err().starts_with("S0 votes.\nyours:    a panic: no vote\n"));
+}
+
+#[test]
+fn a_failed_case_is_not_reported_as_a_solutions_panic() {
+    let check = || Case::new("S0 votes.", "Two lead.").expect("the term", 1, 2);
+    assert_eq!(catch_message(|| without_panic("S1 asks.", check)), catch_message(check));
 }

@@ -162,7 +162,7 @@ fn step_3_doubt_belongs_to_one_put() {
         let situation =
             "A put is done, but its reply is lost. A retry with the same version gets `Version`.";
         let case = if first.is_ok() {
-            Case::new(situation, "Two puts with one version can both succeed, so one is lost.")
+            Case::new(situation, "Two puts with one version can both return `Ok`, but one is lost.")
                 .shown_by("lesson-put-lost-update", "2A")
         } else {
             Case::new(situation, FALSE_REFUSAL).shown_by("lesson-put-lost-reply", "2A")

@@ -145,11 +145,9 @@ fn step_3_after_the_deadline_a_server_stands_in_the_next_term() {
         Case::new(situation, NO_ELECTION)
             .fail(format!("`tick` returns {decision:?}"), "an election")
     };
-    let case = Case::new(
-        situation,
-        "Votes are given per term, so an election in any other term than the next can fail \
-         needlessly.",
-    );
+    let reused = "The votes of that term may already be taken, so S0 cannot win, or votes twice.";
+    let skipped = "S0 skips term 5, and deposes a server that wins that term meanwhile.";
+    let case = Case::new(situation, if state.term < Term(5) { reused } else { skipped });
     case.expect("its term", state.term, Term(5));
     let case = Case::new(situation, if state.is_leader() { TWO_LEADERS } else { NO_WINNER });
     case.expect("its role", state.role.name(), RoleName::Candidate);
@@ -157,7 +155,7 @@ fn step_3_after_the_deadline_a_server_stands_in_the_next_term() {
         Case::new(situation, "S0 can vote for a rival as well as itself, so both can win term 5.");
     case.expect("its vote", state.voted_for, Some(ServerId(0)));
     let case = Case::new(situation, "S0 starts the next election before any vote can arrive.");
-    case.require(state.election_deadline > now, "the deadline is still over", "a new deadline");
+    case.require(state.election_deadline > now, "the deadline is in the past", "a new deadline");
     let case = Case::new(
         situation,
         "The voters record their votes for the wrong term or the wrong server.",
@@ -303,12 +301,12 @@ fn step_6_granting_a_vote_resets_the_timer() {
     let later = Instant::now() + LONG;
     voter.on_request_vote(&vote_request(1, 1, (0, 0)), later);
     let case = Case::new(
-        "S0 has not voted in term 1, and its deadline is over. S1 asks for its vote in term 1.",
+        "S0 has not voted in term 1, and its deadline has passed. S1 asks for its vote in term 1.",
         "S0 starts an election of its own, and deposes the server that it has just elected.",
     );
     case.require(
         voter.election_deadline > later,
-        "the deadline is still over",
+        "the deadline is in the past",
         "S0 grants the vote, and resets its timer (figure 2)",
     );
 }

@@ -190,7 +190,7 @@ fn skip_if_the_leader_limits_the_commit_index() {
     leader.commit_index = Index(2);
     let outbound = await_message(&mut leader, ServerId(1), &mut Instant::now());
     let sent = first_request_in(&outbound).leader_commit;
-    assert_eq!(sent, Index(2), "does not apply to this design: the leader limits leaderCommit");
+    assert!(sent == Index(2), "does not apply to this design: the leader limits leaderCommit");
 }
 
 #[test]
