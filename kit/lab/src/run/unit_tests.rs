@@ -30,6 +30,9 @@ const PRINTED_CHARACTERS: usize = 200;
 /// The labels of `labrpc::step_test`, which all have the same width.
 const LABELS: [&str; 5] = ["yours:    ", "expected: ", "harm:     ", "scenario: ", "when:     "];
 
+/// `labrpc::step_test` begins a row with these words if it has caught the solution's panic.
+const CAUGHT_PANIC: &str = "yours:    a panic";
+
 /// The most lines that are shown of a message without labels.
 const UNLABELLED_LINES: usize = 6;
 
@@ -186,12 +189,28 @@ fn failure_in(output: &str) -> String {
     let is_message = |line: &&str| {
         !["note: ", "failures:", "test ", "FAILED"].iter().any(|it| line.starts_with(it))
     };
-    panic.lines().take_while(is_message).collect::<Vec<_>>().join("\n").trim_end().to_owned()
+    let lines: Vec<&str> = panic.lines().take_while(is_message).collect();
+    let message = lines.join("\n").trim_end().to_owned();
+    match caught_panic(output) {
+        Some((_, place)) => {
+            message.replacen(CAUGHT_PANIC, &format!("{CAUGHT_PANIC} at {place}"), 1)
+        }
+        None => message,
+    }
 }
 
-/// Returns the last lines between the test runner's heading and the last panic.
+/// If the test has caught a panic of the solution, returns the output before it, and its place.
+fn caught_panic(output: &str) -> Option<(&str, &str)> {
+    let (earlier, last) = output.rsplit_once("panicked at ")?;
+    let (before, caught) = earlier.rsplit_once("panicked at ")?;
+    let place = caught.lines().next()?.trim_end_matches(':');
+    last.contains(CAUGHT_PANIC).then_some((before, place))
+}
+
+/// Returns the last lines between the test runner's heading and the panic that failed the test.
 fn printed_in(output: &str, test: &str) -> Vec<String> {
-    let before = output.rsplit_once("panicked at ").map_or(output, |(before, _)| before);
+    let panic = caught_panic(output).or(output.rsplit_once("panicked at "));
+    let before = panic.map_or(output, |(before, _)| before);
     // The last line is the start of the panic's own, or is cut off.
     let (before, _) = before.rsplit_once('\n').unwrap_or_default();
     // On one core, the test runner names the test before it runs.
@@ -218,6 +237,15 @@ fn a_failure_is_the_last_panic_without_the_lines_of_the_test_runner() {
         note: run with `RUST_BACKTRACE=1`\ntest a ... FAILED\n";
     assert_eq!(failure_in(output), "a.rs:1:2:\nwrong\n left: 1");
     assert!(failure_in("running 1 test\n").contains("endless loop"));
+}
+
+#[test]
+fn a_caught_panic_keeps_the_line_of_the_solution() {
+    let output = "running 1 test\nmine\nthread 'a' panicked at log.rs:7:9:\nno entry\n\n\
+        thread 'a' panicked at steps.rs:1:2:\nS0 merges.\nyours:    a panic: no entry\n";
+    let message = "steps.rs:1:2:\nS0 merges.\nyours:    a panic at log.rs:7:9: no entry";
+    assert_eq!(failure_in(output), message);
+    assert_eq!(printed_in(output, "a"), ["mine"]);
 }
 
 #[test]
