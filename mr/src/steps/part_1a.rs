@@ -1,5 +1,6 @@
 //! The steps of docs/1a-mapreduce.md.
 
+use std::fmt::Debug;
 use std::sync::Arc;
 use std::thread;
 use std::time::Duration;
@@ -24,13 +25,13 @@ const EARLY_REDUCE: &str = "A reduce task that starts now misses the pairs of ma
 const EARLY_END: &str = "The job is reported as done while its output is still missing.";
 
 #[track_caller]
-fn expect_success(call: &str, result: io::Result<()>) {
+fn expect_success<T, E: Debug>(call: &str, result: Result<T, E>) {
     if let Err(error) = result {
         let case = Case::new(
             format!("A worker calls {call}, and nobody else touches the folder."),
             "The worker cannot finish its task, so the job may never end.",
         );
-        case.fail(format!("the call fails: {error}"), "the call succeeds");
+        case.fail(format!("the call fails: {error:?}"), "the call succeeds");
     }
 }
 
