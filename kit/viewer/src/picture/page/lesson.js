@@ -82,7 +82,10 @@ class Lesson {
   /** The harm may name a command, so a reader could take the number in an entry for one. */
   legendAt(row) {
     const hasEntries = this.run.states.some((state) => lastIndex(logAt(state, row)) > 0);
-    return this.page.hasFailed && hasEntries ? ". The number in a log entry is its term" : "";
+    if (!this.page.hasFailed || !hasEntries) return "";
+    const index = this.run.data.film.damaged_index;
+    const mark = index && row >= this.harm ? `. ✕ marks each entry at index ${index}` : "";
+    return `. The number in a log entry is its term${mark}`;
   }
 
   /** At the harm, marks a server's damaged entry, or its role if its term has another leader. */
