@@ -149,7 +149,12 @@ fn step_3_after_the_deadline_a_server_stands_in_the_next_term() {
     let skipped = "S0 skips term 5, and deposes a server that wins that term meanwhile.";
     let case = Case::new(situation, if state.term < Term(5) { reused } else { skipped });
     case.expect("its term", state.term, Term(5));
-    let case = Case::new(situation, if state.is_leader() { TWO_LEADERS } else { NO_WINNER });
+    Case::new(situation, TWO_LEADERS).require(
+        !state.is_leader(),
+        "it leads, with only its own vote",
+        "it is a candidate, because one vote of three is not a majority",
+    );
+    let case = Case::new(situation, NO_WINNER);
     case.expect("its role", state.role.name(), RoleName::Candidate);
     let case =
         Case::new(situation, "S0 can vote for a rival as well as itself, so both can win term 5.");

@@ -161,9 +161,9 @@ pub fn describe_failure(failure: &UnitFailure) -> String {
     }
     text += &line("again", &format!("cargo test -p {} {name}", failure.package));
     let note = say!(
-        "The cause may also be in an earlier step. Change the test only if you have changed the \
+        "The cause may also be in another step. Change the test only if you have changed the \
          given design.",
-        "原因也可能在更早的步骤里。只有当你改动了给定的设计时，才修改这个测试。"
+        "原因也可能在别的步骤里。只有当你改动了给定的设计时，才修改这个测试。"
     );
     text + &paragraph("note", &note)
 }
