@@ -14,6 +14,7 @@
 //! larger than both in most tests. A clerk may retry without a pause, so calls to a service have a
 //! separate and far larger budget.
 
+mod callers;
 mod delays;
 mod encoding;
 mod locked_waits;
@@ -26,7 +27,7 @@ pub(crate) use traffic::TrafficWatcher;
 use crate::run_context::RunContext;
 use crate::settings::current;
 use crate::students_code::students_line;
-use course::{Note, SortedSet};
+use course::{Note, SortedMap};
 use labrt::observer::{self, LockedWait, Observer};
 use labrt::time::Duration;
 use std::panic::Location;
@@ -40,7 +41,7 @@ pub(crate) struct Habits {
     points: spinning::Points,
     delays: delays::Delays,
     encoding: encoding::Encoding,
-    locked_waits: SortedSet<LockedWait>,
+    locked_waits: SortedMap<LockedWait, callers::Uses>,
     /// Whether clients have worked as fast as the machine allows, so that no count is usual.
     pub(crate) has_unpaced_clients: bool,
     /// Whether the run has used up a budget. Its failure then says what a note would say.
@@ -95,7 +96,7 @@ impl RunContext {
         let (habits, usual) = (self.habits.lock(), Usual::of_this_test());
         let (calls, points) = (habits.traffic.describe(usual), habits.points.describe(usual));
         let line = match habits.points.is_due_to_calls(habits.traffic.calls()) {
-            true => habits.traffic.busiest_line(),
+            true => habits.traffic.line(usual),
             false => habits.points.busiest_line(),
         };
         (format!("{calls}\n{points}"), line)

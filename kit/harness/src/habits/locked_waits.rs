@@ -1,22 +1,24 @@
 //! Notes on threads that wait while they hold their server's lock. [`labrt::observer`] decides
 //! which locks count.
 
+use super::callers::Uses;
 use super::students_line;
 use crate::run_context::RunContext;
-use course::{Note, NoteId, SortedSet};
+use course::{Note, NoteId, SortedMap, SortedSet};
 use labrt::observer::{LockedWait, LockedWaitKind};
 
 pub(super) fn record(wait: LockedWait) {
     let context = RunContext::current();
     if !context.has_passed_checks() {
-        context.habits.lock().locked_waits.insert(wait);
+        let mut habits = context.habits.lock();
+        habits.locked_waits.entry(wait).or_insert_with(|| Uses::single(wait.waits_at));
     }
 }
 
 /// One note per line that waits. The kit's own waits, such as those of a slow disk, get none.
-pub(super) fn notes(waits: &SortedSet<LockedWait>) -> Vec<Note> {
+pub(super) fn notes(waits: &SortedMap<LockedWait, Uses>) -> Vec<Note> {
     let mut lines = SortedSet::new();
-    let note = |wait: &LockedWait| {
+    let note = |(wait, uses): (&LockedWait, &Uses)| {
         let does = match wait.kind {
             LockedWaitKind::Sleep => "sleeps",
             LockedWaitKind::Call => "makes an RPC",
@@ -30,12 +32,14 @@ pub(super) fn notes(waits: &SortedSet<LockedWait>) -> Vec<Note> {
         if wait.kind == LockedWaitKind::Thread && crate_of(&waits_at) != crate_of(&locked_at) {
             return None;
         }
-        lines.insert(waits_at.clone()).then(|| {
+        let line = uses.line(wait.waits_at)?;
+        let waiter = uses.describe(wait.waits_at)?;
+        lines.insert(line.clone()).then(|| {
             let text = format!(
-                "lock held while waiting: {waits_at} {does} with the lock from {locked_at}. The \
+                "lock held while waiting: {waiter} {does} with the lock from {locked_at}. The \
                  server cannot answer meanwhile, so release the lock first."
             );
-            Note::new(NoteId::LockHeldWhileWaiting, text).at(waits_at)
+            Note::new(NoteId::LockHeldWhileWaiting, text).at(line)
         })
     };
     waits.iter().filter_map(note).collect()

@@ -1,5 +1,6 @@
 //! The budget of scheduling points of a simulated run, and the line that uses most of them.
 
+use super::callers::Uses;
 use super::{Site, Usual, students_line, usually, with_commas};
 use crate::failing;
 use crate::failure;
@@ -26,8 +27,8 @@ pub(super) struct Points {
     pub(super) count: u64,
     /// The time of the last sample.
     elapsed: Duration,
-    /// The number of samples per line, and the thread of the latest one.
-    lines: SortedMap<Site, (u64, String)>,
+    /// The samples of each line, and the thread of the latest one.
+    lines: SortedMap<Site, (Uses, String)>,
 }
 
 /// Counts a sampled point of the calling thread, and fails the run if it is over its budget.
@@ -38,7 +39,8 @@ pub(super) fn sample(site: Site) {
     let points = &mut habits.points;
     (points.count, points.elapsed) = (points.count + POINTS_PER_SAMPLE, world::elapsed());
     let (samples, thread) = points.lines.entry(site).or_default();
-    (*samples, *thread) = (*samples + 1, crate::events::thread_name());
+    samples.add(site);
+    *thread = crate::events::thread_name();
     if points.exceeds(BUDGET, usual, calls) {
         let failure = failure!(Livelock, "livelock: {}. {ADVICE}", points.describe(usual));
         failing::blame_line(points.busiest_line());
@@ -65,21 +67,27 @@ impl Points {
         })
     }
 
-    /// The student's line with the most samples, and a thread that ran it.
-    fn busiest(&self) -> Option<(String, &str)> {
-        let lines = self.lines.iter().filter_map(|(site, it)| Some((students_line(site)?, it)));
-        let (line, (_, thread)) = lines.max_by_key(|(_, (samples, _))| *samples)?;
-        Some((line, thread))
+    /// The student's line with the most samples, these samples, and a thread that ran it.
+    fn busiest(&self) -> Option<(Site, &Uses, &str)> {
+        let lines = self.lines.iter().filter(|(site, _)| students_line(site).is_some());
+        let (site, (samples, thread)) = lines.max_by_key(|(_, (samples, _))| samples.count)?;
+        Some((site, samples, thread))
     }
 
     pub(super) fn busiest_line(&self) -> Option<String> {
-        Some(self.busiest()?.0)
+        let (site, samples, _) = self.busiest()?;
+        samples.line(site)
+    }
+
+    fn describe_busiest(&self) -> Option<String> {
+        let (site, samples, thread) = self.busiest()?;
+        Some(format!(", most at {} in {thread}", samples.describe(site)?))
     }
 
     pub(super) fn describe(&self, usual: Usual) -> String {
         let (count, usually) = (with_commas(self.count), usually(usual.points));
-        let most = self.busiest().map(|(line, thread)| format!(", most at {line} in {thread}"));
-        let (seconds, most) = (self.elapsed.as_secs_f64(), most.unwrap_or_default());
+        let seconds = self.elapsed.as_secs_f64();
+        let most = self.describe_busiest().unwrap_or_default();
         format!("{count} scheduling points in {seconds:.1} s{usually}{most}")
     }
 }

@@ -1,13 +1,16 @@
 //! The budget of RPCs of a simulated run, and who sends most of them to whom from which line.
 
-use super::{Site, Usual, students_line, usually, with_commas};
+mod flow;
+
+use super::{Usual, usually, with_commas};
 use crate::failing;
 use crate::run_context::RunContext;
 use crate::settings::current;
 use crate::{Testbed, failure};
 use course::{Note, NoteId, PartKey, SortedMap};
+use flow::Flow;
 use labrt::time::Duration;
-use labrt::{observer, world};
+use labrt::world;
 use std::borrow::Cow;
 use std::ops::Range;
 use std::sync::{Arc, Weak};
@@ -33,9 +36,6 @@ const CALM_CALLS_PER_SECOND: f64 = 40.0;
 /// scheduling points say better how many calls a solution needs that sends each by itself.
 const POINTS_PER_UNBATCHED_CALL: u64 = 25;
 
-/// A request that follows a reply within this time counts as a reaction to the reply.
-const AT_ONCE: Duration = Duration::from_millis(1);
-
 /// With `LAB_ENDS_REPEATS`, a run ends after this many reactions without a new term or index.
 const MAX_REPEATS: u64 = 500;
 
@@ -55,28 +55,6 @@ type FlowKey = (Sender, usize, Cow<'static, str>);
 enum Sender {
     Server(usize),
     Client(usize),
-}
-
-/// The calls of one RPC from one sender to one receiver.
-#[derive(Default)]
-struct Flow {
-    /// The names of the sender and the receiver.
-    names: (String, String),
-    is_between_peers: bool,
-    calls: u64,
-    calls_by_line: SortedMap<Site, u64>,
-    /// The calls that followed a reply at once.
-    reactions: u64,
-    /// The largest term or index in any request, and the reactions since it first appeared.
-    largest: u64,
-    repeats: u64,
-    refusals: u64,
-    heartbeats: u64,
-    asks_for_votes: bool,
-    last_reply: Option<Duration>,
-    last_heartbeat: Option<Duration>,
-    /// How often each number of whole milliseconds has passed between two heartbeats.
-    heartbeat_gaps: SortedMap<u128, u64>,
 }
 
 /// Counts the calls of a testbed.
@@ -149,7 +127,7 @@ impl TrafficWatcher {
             return None;
         }
         let failure = failure!(MessageStorm, "{}", traffic.describe_with_advice(usual));
-        let (line, testbed) = (traffic.busiest_line(), self.testbed.clone());
+        let (line, testbed) = (traffic.line(usual), self.testbed.clone());
         habits.is_over_budget = true;
         Some(Box::new(move || {
             failing::blame_line(line);
@@ -169,67 +147,8 @@ impl TrafficWatcher {
                 (name(server), group_of(server).is_some_and(|(_, all)| all.contains(receiver)))
             }
         };
-        Flow { names: (from, name(receiver)), is_between_peers, ..Flow::default() }
-    }
-}
-
-impl Flow {
-    fn count(&mut self, call: &Call, at: Duration) {
-        self.calls += 1;
-        self.asks_for_votes |= matches!(call.fact, Some(Fact::RequestVote { .. }));
-        if let Some(site) = observer::operation_site() {
-            *self.calls_by_line.entry(site).or_default() += 1;
-        }
-        let is_reaction = self.last_reply.is_some_and(|reply| at < reply + AT_ONCE);
-        self.reactions += u64::from(is_reaction);
-        match call.fact.as_ref().map(Fact::largest) {
-            None | Some(0) => {}
-            Some(largest) if largest > self.largest => {
-                self.largest = largest;
-                self.repeats = 0;
-            }
-            Some(_) => self.repeats += u64::from(is_reaction),
-        }
-        if let Some(Fact::AppendEntries { entry_terms, .. }) = &call.fact
-            && entry_terms.is_empty()
-        {
-            self.heartbeats += 1;
-            if let Some(last) = self.last_heartbeat.replace(at) {
-                *self.heartbeat_gaps.entry(at.saturating_sub(last).as_millis()).or_default() += 1;
-            }
-        }
-    }
-
-    /// The median gap between heartbeats, if most calls were heartbeats.
-    fn usual_gap(&self) -> Option<String> {
-        let mut so_far = 0;
-        let (millis, _) = self.heartbeat_gaps.iter().find(|(_, count)| {
-            so_far += **count;
-            so_far >= self.heartbeats / 2
-        })?;
-        let gap = if *millis == 0 { "under 1".to_owned() } else { millis.to_string() };
-        (self.heartbeats > self.calls / 2)
-            .then(|| format!(" The usual gap between its heartbeats was {gap} ms."))
-    }
-
-    fn line(&self) -> Option<String> {
-        students_line(self.calls_by_line.iter().max_by_key(|(_, calls)| **calls)?.0)
-    }
-
-    /// What most of the calls have in common. Refusals have many causes, which the clues list.
-    fn advice(&self) -> &'static str {
-        let most = |count: u64| count > self.calls / 2;
-        match (most(self.refusals), most(self.reactions), most(self.heartbeats)) {
-            _ if !self.is_between_peers => " Does it retry without a pause?",
-            _ if self.asks_for_votes => {
-                " Does a new election reset the timer, and is each peer asked only once?"
-            }
-            (true, ..) => " Most were refused.",
-            (_, true, true) => " Most had no entries: does each reply trigger the next request?",
-            (_, true, false) => " Does each reply trigger the next request, without a pause?",
-            (_, false, true) => " Most were heartbeats: about 10 per second are enough.",
-            (_, false, false) => "",
-        }
+        let receivers_group = group_of(receiver).map(|(_, all)| all.clone()).unwrap_or_default();
+        Flow { names: (from, name(receiver)), is_between_peers, receivers_group, ..Flow::default() }
     }
 }
 
@@ -255,7 +174,7 @@ impl Traffic {
         let calm = CALM_CALLS_PER_SECOND * self.elapsed.as_secs_f64();
         (usual.rpcs > 0 && is_many && self.busiest()?.1.calls as f64 > calm).then(|| {
             let text = format!("many RPCs: {}", self.describe_with_advice(usual));
-            Note::new(NoteId::ManyRpcs, text).at(self.busiest_line())
+            Note::new(NoteId::ManyRpcs, text).at(self.line(usual))
         })
     }
 
@@ -263,22 +182,59 @@ impl Traffic {
         self.flows.iter().max_by_key(|(_, flow)| flow.calls)
     }
 
-    pub(super) fn busiest_line(&self) -> Option<String> {
-        self.busiest()?.1.line()
+    /// Returns the busiest flow if it is Raft's, and only replicates the commands of a service.
+    fn replication(&self, usual: Usual) -> Option<&Flow> {
+        let (_, flow) = self.busiest()?;
+        (usual.has_service && flow.keeps_up_with_entries()).then_some(flow)
+    }
+
+    /// Returns the most frequent requests to the group that replicates, if its requests account for
+    /// at least half of its new entries.
+    fn requests_behind(&self, replication: &Flow) -> Option<(&FlowKey, &Flow)> {
+        let to_group = self.flows.iter().filter(|(_, flow)| {
+            !flow.is_between_peers && flow.receivers_group == replication.receivers_group
+        });
+        let requests: u64 = to_group.clone().map(|(_, flow)| flow.calls).sum();
+        let are_enough = requests * 2 >= replication.calls_with_new_entries;
+        to_group.max_by_key(|(_, flow)| flow.calls).filter(|_| are_enough)
+    }
+
+    /// Returns the flow that a report describes. It is never one that only replicates.
+    fn reported(&self, usual: Usual) -> Option<(&FlowKey, &Flow)> {
+        match self.replication(usual) {
+            Some(replication) => self.requests_behind(replication),
+            None => self.busiest(),
+        }
+    }
+
+    pub(super) fn line(&self, usual: Usual) -> Option<String> {
+        self.reported(usual)?.1.line()
     }
 
     pub(super) fn describe(&self, usual: Usual) -> String {
-        let (all, seconds) = (with_commas(self.calls()), self.elapsed.as_secs_f64());
-        let total = format!("{all} calls in {seconds:.1} s{}.", usually(usual.rpcs));
-        let Some(((.., rpc), flow)) = self.busiest() else { return total };
-        let ((from, to), calls) = (&flow.names, with_commas(flow.calls));
-        let line = flow.line().map(|line| format!(" at {line}")).unwrap_or_default();
-        format!("{total} {from} sent {calls} {rpc} to {to}{line}.")
+        let all = with_commas(self.calls());
+        let seconds = self.elapsed.as_secs_f64();
+        let mut text = format!("{all} calls in {seconds:.1} s{}.", usually(usual.rpcs));
+        if let Some(replication) = self.replication(usual) {
+            let (leader, _) = &replication.names;
+            let times = with_commas(replication.calls_with_new_entries);
+            text += &format!(" {leader} replicated new commands {times} times.");
+        }
+        if let Some(((.., rpc), flow)) = self.reported(usual) {
+            let (from, to) = &flow.names;
+            let calls = with_commas(flow.calls);
+            let line = flow.line().map(|line| format!(" at {line}")).unwrap_or_default();
+            text += &format!(" {from} sent {calls} {rpc} to {to}{line}.");
+        }
+        text
     }
 
     fn describe_with_advice(&self, usual: Usual) -> String {
-        let Some((_, flow)) = self.busiest() else { return self.describe(usual) };
-        self.describe(usual) + &flow.usual_gap().unwrap_or_default() + flow.advice()
+        let text = self.describe(usual);
+        match self.reported(usual) {
+            Some((_, flow)) => text + &flow.usual_gap().unwrap_or_default() + flow.advice(),
+            None => text + " Does the service submit commands without a pause?",
+        }
     }
 }
 

@@ -55,3 +55,54 @@ fn only_a_prompt_request_without_a_new_index_is_a_repeat() {
         assert_eq!(flow.repeats, repeats, "index {last_index} after {millis} ms");
     }
 }
+
+const JOIN_LEAVE: Usual = Usual { has_service: true, ..INITIAL_ELECTION };
+
+/// A controller has sent 900 AppendEntries. These many had new entries, and it got these queries.
+fn under_service(calls_with_new_entries: u64, queries: u64) -> String {
+    let flow = |from: &str, to: &str, calls| Flow {
+        names: (from.to_owned(), to.to_owned()),
+        receivers_group: 0..3,
+        calls,
+        ..Flow::default()
+    };
+    let raft = Flow { is_between_peers: true, calls_with_new_entries, ..flow("C0", "C2", 900) };
+    let flows = [
+        ((Sender::Server(0), 2, "AppendEntries".into()), raft),
+        ((Sender::Server(3), 0, "Query".into()), flow("100.0", "C0", queries)),
+    ];
+    let flows = flows.into_iter().collect();
+    let elapsed = Duration::from_secs(2);
+    let traffic = Traffic { peer_calls: 900, clerk_calls: queries, elapsed, flows };
+    traffic.note(JOIN_LEAVE).expect("a note").text
+}
+
+#[test]
+fn a_raft_that_only_keeps_up_with_a_service_is_not_blamed() {
+    let queries = "C0 replicated new commands 450 times. 100.0 sent 450 Query to C0. Does it send \
+                   them without a pause?";
+    assert!(under_service(450, 450).ends_with(queries), "{}", under_service(450, 450));
+    let own_commands = "450 times. Does the service submit commands without a pause?";
+    assert!(under_service(450, 20).ends_with(own_commands), "{}", under_service(450, 20));
+    let raft = "C0 sent 900 AppendEntries to C2.";
+    assert!(under_service(20, 20).ends_with(raft), "{}", under_service(20, 20));
+}
+
+#[test]
+fn an_entry_that_is_sent_again_is_not_new() {
+    let mut flow = Flow::default();
+    for previous_index in [0, 1, 1, 0, 2] {
+        let entry_terms = [1].into_iter().collect();
+        let fact = Fact::AppendEntries {
+            term: 1,
+            leader: 0,
+            previous_index,
+            previous_term: 1,
+            entry_terms,
+            commit: 0,
+        };
+        let call = Call { number: 1, from: None, to: None, rpc: "Raft".into(), fact: Some(fact) };
+        flow.count(&call, Duration::ZERO);
+    }
+    assert_eq!(flow.calls_with_new_entries, 3);
+}
