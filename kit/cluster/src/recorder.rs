@@ -14,6 +14,7 @@
 //! the check reads the stamps, so they do not affect what a seed does.
 
 mod appending;
+mod repeated;
 mod versioned;
 
 pub(crate) use appending::Appending;

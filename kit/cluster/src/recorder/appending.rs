@@ -4,7 +4,9 @@
 //! it stores the text only once. The course keeps a copy of each value, which takes quadratic space
 //! if values keep growing.
 
+use super::repeated::{self, RepeatedAppend};
 use super::{Call, Model};
+use crate::appends::describe_value;
 use crate::check_verdict;
 use crate::client::{Kind, Operation};
 use harness::CheckFailure;
@@ -64,9 +66,15 @@ impl Model for Appending {
         let checked = self.checked.insert(self.operations.check(&limits));
         let word = checked.verdict.name();
         info!(target: "history", "{} operations, {word} after {} steps", self.count, checked.steps);
-        check_verdict(checked, self.count, events, |Violation { key, operations, .. }| {
-            format!("the {operations} operations on key {key:?}")
-        })
+        // The search for a repetition copies every value that was read.
+        let is_small = |_: &&Violation| self.operations.text_bytes() <= MAX_SAVED_BYTES;
+        let violation = checked.verdict.violation().filter(is_small);
+        let repeated = violation.and_then(|it| repeated::find(&self.operations, it));
+        let verdict = check_verdict(checked, self.count, events, |violation| {
+            unexplained(violation, repeated.as_ref())
+        });
+        let value = repeated.map(|append| ("repeated_append", append.text));
+        verdict.map_err(|failure| failure.with_value(value))
     }
 
     fn files(&self) -> Option<[String; 2]> {
@@ -75,5 +83,17 @@ impl Model for Appending {
             return None;
         }
         Some([self.operations.to_json(), self.operations.view(self.checked.as_ref()?)])
+    }
+}
+
+fn unexplained(violation: &Violation, repeated: Option<&RepeatedAppend>) -> String {
+    let Violation { key, operations, .. } = violation;
+    let all = format!("the {operations} operations on key {key:?}");
+    match repeated {
+        Some(RepeatedAppend { client, text }) => {
+            let text = describe_value(text);
+            format!("{all}. Client {client} appended {text} once, but a get returned it twice")
+        }
+        None => all,
     }
 }

@@ -59,6 +59,24 @@ fn each_history_has_its_verdict() {
 }
 
 #[test]
+fn an_append_is_called_repeated_only_if_nothing_else_can_have_written_it() {
+    let twice = "on key \"k\". Client 1 appended \"b\" once, but a get returned it twice\n";
+    for (operations, is_repeated) in [
+        ("append a, append b, get abb", true),
+        ("put a, append b, append c, get abcb", true),
+        ("append b, append b, get bbb", false),
+        ("put b, append b, get bbb", false),
+        ("append b, append bb, get bb", false),
+        ("append a, append b, get b", false),
+        ("append b, get bxb", false),
+    ] {
+        let verdict = verdict(None, operations);
+        assert!(verdict.contains("no order explains"), "{operations}: {verdict}");
+        assert_eq!(verdict.contains(twice), is_repeated, "{operations}: {verdict}");
+    }
+}
+
+#[test]
 fn operations_that_overlap_at_one_moment_may_come_in_either_order() {
     for read in ["", "a"] {
         let ended = simulated(1, move || {
