@@ -288,8 +288,8 @@ impl ServerLogState {
             self.has.add(&append);
             self.follower_commits.on_arrived(&append, now.at);
         }
-        if let Fact::InstallSnapshot { term, last_index, last_term, .. } = *fact {
-            self.snapshots.from_leaders.insert((last_index, last_term));
+        if let Fact::InstallSnapshot { term, last_index, .. } = *fact {
+            self.snapshots.last_from_leader = self.snapshots.last_from_leader.max(last_index);
             self.on_snapshot_received(last_index);
             self.on_log_reaches(term, last_index);
         }

@@ -6,9 +6,9 @@
 //! the server's own service took it, in any incarnation. A leader's snapshot is recorded before the
 //! handler starts.
 //!
-//! A Raft that hides its no-ops tells its service smaller numbers than its messages have. So a
-//! snapshot also has a source if some service took it, and a leader sent one that ends later by at
-//! most one entry for each term.
+//! A Raft may hide any number of entries, such as no-ops, and then tells its service smaller numbers
+//! than its messages have. So a snapshot also has a source if some service took it, and a leader
+//! sent one that ends later. The harness compares the snapshot's contents with the applied commands.
 
 use crate::liveness::Actor;
 use crate::rule::{EventStamp, Rule, Violation};
@@ -20,8 +20,8 @@ pub(crate) struct Snapshots {
     pub latest: (u64, EventStamp),
     /// The last indexes of the snapshots that the server received from a leader, or took.
     pub received: SortedSet<u64>,
-    /// The last index and term of each snapshot from a leader.
-    pub from_leaders: SortedSet<(u64, u64)>,
+    /// The highest last index of a snapshot from a leader.
+    pub last_from_leader: u64,
 }
 
 impl Snapshots {
@@ -38,9 +38,7 @@ impl Snapshots {
         Actor { by, at, .. }: Actor,
     ) -> Option<Violation> {
         let (applied, when) = self.latest;
-        let mut later = self.from_leaders.range((index, 0)..);
-        let may_be_renumbered =
-            taken_anywhere.contains(&index) && later.any(|(last, term)| last - index <= *term);
+        let may_be_renumbered = taken_anywhere.contains(&index) && index < self.last_from_leader;
         let what = if index < applied {
             format!(
                 "{by} gave its service the snapshot up to index {index} at {at}, but the service \
