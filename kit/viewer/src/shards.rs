@@ -121,11 +121,12 @@ impl Shards {
         let mut gained = Vec::new();
         for (shard, owner) in owners.iter().enumerate().filter(|(_, owner)| **owner == group) {
             let before = before.and_then(|owners| owners.get(shard)).copied();
-            // A shard without an owner is empty, unless a group has kept its contents.
+            // A shard without an owner is empty, unless a group still has its contents.
             let has_it = match (before, self.group_with_state(shard, ShardState::Keeps)) {
                 (Some(before), _) if before == *owner => continue,
                 (Some(1..), _) => false,
-                (_, keeper) => keeper.is_none_or(|(keeper, _)| keeper == group),
+                (_, Some((keeper, _))) => keeper == group,
+                (_, None) => self.last_holder(shard, number).is_none_or(|holder| holder == group),
             };
             gained.push((shard, if has_it { ShardState::Serves } else { ShardState::Waits }));
         }
@@ -135,6 +136,16 @@ impl Shards {
             known.record_state(shard, number, hold, event);
         }
         true
+    }
+
+    /// Returns the shard's last owner before this configuration, unless that group has deleted the
+    /// contents. Returns `None` if no group has reported one of the configurations in between.
+    fn last_holder(&self, shard: usize, configuration: u64) -> Option<u64> {
+        let earlier = (0..configuration).rev();
+        let mut owners = earlier.map_while(|number| self.owners.get(&number)?.get(shard).copied());
+        let holder = owners.find(|owner| *owner != 0)?;
+        let status = self.groups.get(&holder)?.held(shard);
+        status.is_none_or(|it| it.hold != ShardState::Deleted).then_some(holder)
     }
 
     /// Returns the group of a server, if the group has shards.

@@ -110,6 +110,16 @@ fn the_chain_ends_at_the_group_that_waits_for_nobody() {
 }
 
 #[test]
+fn the_chain_continues_through_a_configuration_without_groups() {
+    let arrives = "102.0 installed c2 shard 1";
+    let later = "103.0 configured c3 [0,0,0]\n103.0 configured c4 [103,103,103]";
+    let wanted = Wanted { shard: 0, owner: 103, configuration: 4 };
+    let rows = rows(&finding_for(Some(wanted), &[GIVEN_UP, arrives, later]).expect("stuck"));
+    assert!(rows[0].starts_with("configuration 4 moves shards 0 2 from 100 to 103"), "{rows:?}");
+    assert!(rows[0].ends_with("100 is still in configuration 2"), "{rows:?}");
+}
+
+#[test]
 fn the_chain_of_a_client_begins_at_its_own_shard() {
     let later = "103.0 configured c2 [100,102,100]\n103.0 configured c3 [100,102,102]
         103.0 configured c4 [100,103,102]";

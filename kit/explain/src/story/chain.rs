@@ -75,6 +75,9 @@ fn transfers<'t>(timeline: &Timeline<'t>, open: &Move) -> Vec<Row<'t>> {
     let goes_on = |exchange: &&Exchange| exchange.sent.at > open.since + LONG_WAIT;
     let is_misdirected = !all.iter().filter(|it| goes_on(it)).any(is_to_party);
     all.retain(|exchange| is_to_party(exchange) || is_misdirected && goes_on(exchange));
+    if all.is_empty() {
+        all = strays(timeline, open);
+    }
     let mut kinds = folded(all.iter().copied(), |exchange| {
         let ends = (sender(exchange), timeline.group_of(exchange.to), exchange.is_to_leader);
         (ends, &exchange.call.rpc, exchange.reply.map(without_digits), exchange.fate())
@@ -104,4 +107,30 @@ fn transfers<'t>(timeline: &Timeline<'t>, open: &Move) -> Vec<Row<'t>> {
         Row { event, text }
     };
     kinds.iter().take(MAX_TRANSFERS).map(describe).collect()
+}
+
+/// Returns the requests that name a shard of the move, and that the sender has sent to a third
+/// group after giving that shard up. The sender may have taken one of them for the transfer.
+fn strays<'e, 't>(timeline: &'e Timeline<'t>, open: &Move) -> Vec<&'e Exchange<'t>> {
+    let sender = timeline.group_with_id(open.from);
+    let receiver = timeline.group_with_id(open.to);
+    let release = |shard: &usize| {
+        let steps = moves::steps_in(timeline, *shard, open.configuration);
+        Some((*shard, steps.first()?.event.number))
+    };
+    let releases: Vec<(usize, u64)> = open.shards.iter().filter_map(release).collect();
+    let is_about_move = |exchange: &&Exchange| {
+        let from = exchange.call.sender().and_then(|from| timeline.group_of(from.server));
+        let follows = |(shard, released): &(usize, u64)| {
+            exchange.sent.number > *released
+                && contents::may_concern_shard(exchange.request, *shard)
+        };
+        from == sender && !timeline.is_store(exchange.to) && releases.iter().any(follows)
+    };
+    let mut all: Vec<&Exchange<'t>> = timeline.exchanges.iter().filter(is_about_move).collect();
+    let has_arrived = open.stage == Stage::NotDeleted;
+    if has_arrived || all.iter().any(|exchange| timeline.group_of(exchange.to) == receiver) {
+        all.clear();
+    }
+    all
 }

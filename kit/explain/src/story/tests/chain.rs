@@ -34,6 +34,18 @@ fn a_transfer_names_the_servers_that_have_really_got_it() {
 }
 
 #[test]
+fn a_single_transfer_to_a_third_group_is_shown_if_it_names_the_shard() {
+    let after = |request: &str| {
+        let transfer = format!("100.0 -> 102.0 KV.Move silent | {request} | Installed");
+        stalled(&format!("{transfer}\n101.0 configured c2 [101]"), "-- wait")
+    };
+    let stray = "Install{shard: 0} -> Installed; 102 has no part in this move";
+    assert_shows(&after("Install { shard: 0 }"), &[stray]);
+    let other_shard = after("Install { shard: 5 }");
+    assert!(other_shard.iter().all(|row| !row.contains("no part")), "{other_shard:?}");
+}
+
+#[test]
 fn a_group_that_is_behind_shows_its_last_request_to_the_controllers() {
     let query = "101.0 -> C0 Ctrler.Query silent | Query(1) | Config(1)";
     let once = stalled(query, "-- wait");
