@@ -8,7 +8,7 @@ use course::{SortedMap, SortedSet, sorted};
 use std::cmp::Reverse;
 use std::ops::RangeInclusive;
 use std::time::Duration;
-use trace::{Entries as _, EventKind, Fact};
+use trace::{Call, Entries as _, Event, EventKind, Fact};
 
 /// Fewer leaders may follow each other because of one fault.
 const MIN_LEADERS: usize = 3;
@@ -35,6 +35,10 @@ pub(super) fn add_candidates(
     let is_last = *period.end() == history.now();
     let in_period = history.exchanges.iter().filter(|it| period.contains(&it.sent.at));
     let requests: Vec<&Exchange> = in_period.filter(|it| it.asks_for_vote()).collect();
+    let undescribed = undescribed_requests(history, &period);
+    if undescribed.len() > requests.len() {
+        finding.add_detail(sentence!("label-votes"), count_by_name(&undescribed), None);
+    }
     // The server with the best log could win any election, so its row comes first.
     let mut servers: Vec<usize> = history.group.clone().collect();
     sorted::sort_by_key(&mut servers, |server| Reverse(history.servers[*server].log.end()));
@@ -44,11 +48,41 @@ pub(super) fn add_candidates(
         if !(if is_last { is_present(&history.servers[server]) } else { is_heard }) {
             continue;
         }
-        let text =
-            candidate(history, &own).unwrap_or_else(|| bystander(history, server, &requests));
+        let is_own = |call: &&Call| call.sender().is_some_and(|from| from.server == server);
+        let text = candidate(history, &own).unwrap_or_else(|| {
+            let facts = bystander(history, server, &requests);
+            let name = history.name(server);
+            match undescribed.iter().any(is_own) {
+                true => sentence!("no-fact-of-candidacy", server = name, facts),
+                false => sentence!("did-not-stand", server = name, facts),
+            }
+        });
         finding.add_detail(sentence!("label-votes"), text, None);
         finding.cite(own.last().map(|it| it.sent));
     }
+}
+
+/// Returns the requests within the group whose fact is missing or `Other`, such as pre-votes.
+fn undescribed_requests<'t>(
+    history: &History<'t>,
+    period: &RangeInclusive<Duration>,
+) -> Vec<&'t Call> {
+    let is_member = |server: Option<usize>| server.is_some_and(|it| history.group.contains(&it));
+    let request = |event: &'t Event| {
+        let EventKind::Sent { call } = &event.what else { return None };
+        let is_inside = is_member(call.sender().map(|from| from.server)) && is_member(call.to);
+        (is_inside && matches!(call.fact, None | Some(Fact::Other))).then_some(&**call)
+    };
+    history.events.iter().filter(|event| period.contains(&event.at)).filter_map(request).collect()
+}
+
+fn count_by_name(requests: &[&Call]) -> Sentence {
+    let mut counts: SortedMap<&str, usize> = SortedMap::new();
+    for call in requests {
+        *counts.entry(&call.rpc).or_default() += 1;
+    }
+    let counts: Vec<String> = counts.iter().map(|(rpc, count)| format!("{count} {rpc}")).collect();
+    sentence!("undescribed-requests", requests = counts.join(", "))
 }
 
 /// Describes the elections of one server, and the replies in the last one.
@@ -84,8 +118,8 @@ fn candidate(history: &History<'_>, requests: &[&Exchange<'_>]) -> Option<Senten
     Some(sentence!("last-election", stood, at = began, term, last_index, last_term, replies))
 }
 
-/// Describes a server that has asked for no vote, and the last thing that has changed its role.
-fn bystander(history: &History<'_>, number: usize, requests: &[&Exchange<'_>]) -> Sentence {
+/// Describes a server without a request for votes, and the last thing that has changed its role.
+fn bystander(history: &History<'_>, number: usize, requests: &[&Exchange<'_>]) -> Vec<Sentence> {
     let known = &history.servers[number];
     let mut facts = vec![sentence!("now-in-term", term = known.term)];
     if known.log.last() > 0 {
@@ -107,7 +141,7 @@ fn bystander(history: &History<'_>, number: usize, requests: &[&Exchange<'_>]) -
             sentence!("last-led", term, at)
         });
     }
-    sentence!("did-not-stand", server = history.name(number), facts)
+    facts
 }
 
 /// If several leaders have followed each other without a fault, describes how one lost its term.
