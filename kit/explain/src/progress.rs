@@ -150,11 +150,6 @@ impl Finding {
         }
     }
 
-    /// Whether only the table of threads can explain this lack of progress.
-    pub fn has_blocked_threads(&self) -> bool {
-        self.id == "threads-blocked"
-    }
-
     /// Whether this says that a server does not pass on an entry, so that even its threads which
     /// seem idle have work to do.
     pub fn has_work_for_idle_threads(&self) -> bool {

@@ -11,6 +11,7 @@ use crate::language::language_of_user;
 use crate::next::describe_failure;
 use crate::position::{current_part, current_step, failed_test, failure_in_step};
 use crate::progress::Progress;
+use crate::report::failure::own_protocol;
 use crate::report::terminal;
 use crate::run::artifacts::OUTCOME_FILE;
 use crate::run::unit_tests::UnitFailure;
@@ -232,10 +233,16 @@ fn about_failure(
     let has_mistake = findings.iter().any(|finding| !finding.mistakes.is_empty());
     nearest.truncate(if has_mistake { 0 } else { 1 });
     let cause = kept.run.failure_cause();
-    paragraph(language.choose("failed   ", "失败     "), &printable(&cause.headline))
-        + "\n"
-        + &mistakes::explain(&findings, &nearest, pages, language)
-        + &advice_on_test(test, &mistakes::listed(&findings, &nearest), pages, language)
+    let mut text =
+        paragraph(language.choose("failed   ", "失败     "), &printable(&cause.headline));
+    text += "\n";
+    text += &mistakes::explain(&findings, &nearest, pages, language);
+    text += &advice_on_test(test, &mistakes::listed(&findings, &nearest), pages, language);
+    if own_protocol::may_explain(&cause) {
+        text +=
+            &paragraph(language.choose("note     ", "注意     "), own_protocol::in_hint(language));
+    }
+    text
 }
 
 /// Returns the reading for the hints that the listed mistakes cite. If they cite none, the hints

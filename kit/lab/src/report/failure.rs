@@ -32,6 +32,7 @@ mod evidence;
 mod explanation;
 mod for_grade;
 mod lines;
+pub mod own_protocol;
 mod race;
 mod scene;
 #[cfg(test)]
@@ -230,6 +231,9 @@ impl Failure<'_> {
             conclusion.add(Need::Deciding, &lines);
         }
         Evidence { run: self.run, explanation, form }.add_to(&mut conclusion);
+        if own_protocol::may_explain(&self.run.failure_cause()) {
+            conclusion.add(Need::Deciding, &form.labelled("note", own_protocol::IN_REPORT));
+        }
         conclusion
     }
 

@@ -84,7 +84,7 @@ pub fn skipped_rules(results: &Results, width: usize) -> String {
     };
     if !of_messages.is_empty() {
         let messages = of_messages.join(", ");
-        warn(format!("no fact for {messages}; implement fact and reply_fact (docs/the-kit.md)"));
+        warn(format!("no fact for {messages}; see docs/the-kit.md#what-a-message-says"));
     }
     if !of_shards.is_empty() {
         warn(format!(
@@ -272,7 +272,7 @@ fn each_missing_fact_is_named_once_with_what_to_do() {
     }
     assert_eq!(
         skipped_rules(&results, 80),
-        "warning some invariants were not checked: no fact for Raft.A, Raft.B; implement\n        \
-         fact and reply_fact (docs/the-kit.md)\n"
+        "warning some invariants were not checked: no fact for Raft.A, Raft.B; see\n        \
+         docs/the-kit.md#what-a-message-says\n"
     );
 }

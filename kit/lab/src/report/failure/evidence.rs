@@ -82,7 +82,8 @@ impl Evidence<'_> {
     /// Returns the servers to whose threads a clue limits a screen. Empty if there is no limit.
     fn suspects(&self) -> &[String] {
         let clue = self.first(|kind| matches!(kind, Kind::Clue | Kind::Hunch));
-        clue.filter(|_| self.form.is_screen).map_or(&[], |clue| &clue.servers)
+        let is_limited = self.form.is_screen && !threads::are_blocked(self.run);
+        clue.filter(|_| is_limited).map_or(&[], |clue| &clue.servers)
     }
 
     fn hangs(&self) -> bool {
@@ -159,6 +160,8 @@ impl Evidence<'_> {
             // A story has the operations of the evidence, too.
             let (need, rank) = match (self.has_story(), self.has_wrong_step()) {
                 _ if run.failure_cause().is_panic() => (need_of_row(position), position),
+                // These lines are the threads of the cycle.
+                _ if run.failure_cause().is(CauseId::Deadlock) => (need_of_row(position), position),
                 (true, _) => (Need::Never, 0),
                 // A wrong step repeats its request, but a wrong `reply_fact` may have faked it.
                 (_, true) if from_end == 0 && introduces_reply(lines[0]) => (Need::IfRoom, 0),
@@ -210,6 +213,7 @@ impl Evidence<'_> {
             true => ("what each thread is waiting for:", Need::Deciding),
             // Beside a wrong step, threads that may be waiting normally are no news.
             false if self.has_wrong_step() => (threads::MAY_BE_NORMAL, Need::Never),
+            false if threads::are_blocked(self.run) => (threads::MAY_BE_NORMAL, Need::Deciding),
             false if self.has_story() => (threads::MAY_BE_NORMAL, Need::IfRoom),
             false => (threads::MAY_BE_NORMAL, Need::Helpful),
         };

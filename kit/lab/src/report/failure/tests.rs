@@ -120,7 +120,7 @@ fn a_screen_has_the_observation_the_expectation_the_evidence_and_the_lines_in_th
     let clue = Finding::new(Kind::Clue, "clue", sentence!("verbatim", text = "1 of 3 had it"));
     let text = with_findings(vec![wrong_step("on_reply"), clue], 25);
     assert!(text.starts_with("  what     S0 voted twice\n  expected one vote a term (5.2)\n"));
-    assert_eq!(labels(&text), "what, expected, wrong, handling, changed, look at");
+    assert_eq!(labels(&text), "what, expected, wrong, handling, changed, look at, note");
     assert_eq!(text.matches("guess").count(), 1, "{text}");
 }
 
@@ -132,7 +132,7 @@ fn a_line_of_code_is_shown_whole_or_not_at_all() {
         let lines = text.matches("lib.rs:43").count();
         assert_eq!(text.matches("word").count(), 20 * lines, "{text}");
         assert_eq!(text.matches("1234567890123456789").count(), lines, "{text}");
-        assert!(lines > 0 || height < 12, "{text}");
+        assert!(lines > 0 || height < 13, "{text}");
     }
 }
 
@@ -144,7 +144,8 @@ fn a_story_keeps_its_most_important_rows_on_the_screen_in_their_order() {
         let label = text.clone();
         story.details.push(explain::Detail { label, text, place: None, rank, event: None });
     }
-    assert_eq!(labels(&with_findings(vec![story], 7)), "what, expected, story, 1, 2, 0, code");
+    let shown = labels(&with_findings(vec![story], 8));
+    assert_eq!(shown, "what, expected, story, 1, 2, 0, code, note");
 }
 
 #[test]
@@ -161,4 +162,45 @@ fn an_open_call_is_named_only_if_the_test_has_waited_for_one() {
         let text = on_screen(&run, Screen::new(80, Some(24)));
         assert_eq!(text.contains("S2/submits (x4) is at rsm/src/lib.rs:7"), is_named, "{text}");
     }
+}
+
+#[test]
+fn only_an_invariant_on_messages_points_to_the_page_on_other_protocols() {
+    let row = format!("\n  note     {}\n", own_protocol::IN_REPORT);
+    let mut run = failed("S0 leads", "", appliers(40));
+    for (id, has_row) in [
+        (CauseId::ElectedByMajority, true),
+        (CauseId::SnapshotMovesForward, true),
+        (CauseId::ElectionSafety, false),
+        (CauseId::OneShardWriter, false),
+    ] {
+        run.cause = Some(Cause::new(CauseKind::BrokenRule, id, ""));
+        assert_eq!(on_screen(&run, Screen::new(80, Some(16))).contains(&row), has_row, "{id:?}");
+        let for_staff = with_failure(&run, |failure| failure.report_for_grade());
+        assert_eq!(for_staff.contains(&row), has_row, "{id:?}");
+    }
+}
+
+#[test]
+fn threads_that_hold_a_lock_during_a_call_stay_beside_a_long_story() {
+    let holder = |name: &str| ThreadRow {
+        name: name.to_owned(),
+        doing: String::from("calls the other group"),
+        details: vec![String::from("and holds the Mutex<Group>")],
+        ..ThreadRow::default()
+    };
+    let mut run = failed("it waits", "", vec![holder("100.0/sender"), holder("101.0/sender")]);
+    let suspects = vec![course::ClueId::LockHeldInCall.as_str().to_owned()];
+    let cause = Cause::new(CauseKind::Check, CauseId::ClerkAnswered, "");
+    run.cause = Some(Cause { suspects, ..cause });
+    let text = sentence!("verbatim", text = "a row");
+    let mut story = Finding::new(Kind::Story, "story", text.clone());
+    (0..16).for_each(|_| story.add_detail(text.clone(), text.clone(), None));
+    let clue = Finding { servers: vec!["102.0".into()], ..Finding::new(Kind::Clue, "clue", text) };
+    let explanation =
+        Explanation { findings: vec![clue, story], scene: None, is_interrupted: false };
+    let form = Form { width: 80, is_screen: true };
+    let conclusion = with_failure(&run, |failure| failure.conclusion(&explanation, form));
+    let screen = conclusion.fitted(Screen { width: 80, height: 14 });
+    assert_eq!(screen.matches("and holds the Mutex").count(), 2, "{screen}");
 }

@@ -1,7 +1,7 @@
 //! The rows of a report's table of threads. Threads that differ only in the number that ends their
 //! names, and in how long they have waited, share a row.
 
-use course::{CauseId, CauseKind, Run, SortedSet, ThreadRow};
+use course::{CauseId, CauseKind, ClueId, Run, SortedSet, ThreadRow};
 use explain::{Finding, Kind};
 
 /// Shorter names are padded to this width, so that the descriptions line up.
@@ -23,8 +23,9 @@ pub fn rows(run: &Run, progress: Option<&Finding>, suspects: &[String]) -> Vec<R
     }
     let shown = failed_at.waiting.rows.iter().filter(|row| match progress {
         _ if cause.kind == CauseKind::Hang => true,
-        Some(progress) if !progress.has_blocked_threads() => may_hold_up(row, progress),
-        _ => !row.is_idle_applier,
+        _ if are_blocked(run) => !row.is_idle_applier,
+        Some(progress) => may_hold_up(row, progress),
+        None => !row.is_idle_applier,
     });
     // In a service, an open call is normal, or is shown by `open_calls`. One that has a line
     // besides its callers holds a lock.
@@ -43,6 +44,12 @@ pub fn rows(run: &Run, progress: Option<&Finding>, suspects: &[String]) -> Vec<R
     }
     let rows = shown.chunk_by(|one, next| are_alike(one, next)).map(lines);
     rows.chain(failed_at.waiting.remarks.iter().map(|remark| vec![format!("  {remark}")])).collect()
+}
+
+/// Whether threads wait for each other, or for a lock whose holder is in a call.
+pub fn are_blocked(run: &Run) -> bool {
+    let blocking = [CauseId::Deadlock.as_str(), ClueId::LockHeldInCall.as_str()];
+    run.failure_cause().suspects.iter().any(|suspect| blocking.contains(&suspect.as_str()))
 }
 
 /// Whether a service has given a wrong result, which no waiting thread can explain.
