@@ -25,7 +25,7 @@ use configurations::{Configurations, Report};
 use moves::{GAVE_UP, Moves};
 use shard_report::{Reporter, Shard, ShardReport};
 use trace::file::Group;
-use trace::{Event, EventKind, ShardFact};
+use trace::{Event, EventKind, Fact, ShardFact};
 use writes::{Request, Writes};
 
 /// Checks what the servers of all groups report about their shards.
@@ -61,6 +61,12 @@ impl ShardRules {
             EventKind::Started { .. } => {
                 self.configurations.last.remove(&now.by.server);
                 self.moves.last.remove(&now.by.server);
+                None
+            }
+            EventKind::Arrived { call, .. } => {
+                if let Some(Fact::InstallSnapshot { .. }) = call.fact {
+                    self.writes.snapshots.insert(now.by.server, now.at);
+                }
                 None
             }
             EventKind::Sharded { did, .. } => self.on_report(did, now),

@@ -31,6 +31,8 @@ pub(super) struct Writes {
     accepted: BTreeMap<Request, AcceptedWrite>,
     /// For each shard: a write in the latest configuration that has any.
     latest: SortedMap<usize, Write>,
+    /// For each server: when a leader's snapshot last reached it.
+    pub(super) snapshots: SortedMap<usize, EventStamp>,
     /// The first write that was first reported after a later owner's write.
     pub(super) outdated: Option<Violation>,
 }
@@ -48,6 +50,8 @@ struct Write {
     configuration: u64,
     /// The first report of this write.
     first: Actor,
+    /// When a leader's snapshot last reached the server before that report.
+    snapshot: Option<EventStamp>,
 }
 
 #[derive(Debug, Default)]
@@ -64,14 +68,11 @@ impl Writes {
         let Report { current, shard, configurations } = report;
         let Shard { number, configuration } = shard;
         let (gid, now) = (current.gid, current.now);
-        let write = Write { gid, configuration, first: current.now };
+        let snapshot = self.snapshots.get(&now.by.server).copied();
+        let write = Write { gid, configuration, first: now, snapshot };
         let AcceptedWrite { write: accepted, by } = self.accepted.entry(request).or_default();
         let is_new = !by.keys().any(|server| current.servers[*server].gid == Some(gid));
-        // When the same incarnation applied the write before in this configuration, if it did.
-        let before = by
-            .insert(now.by.server, write)
-            .filter(|last| last.first.by == now.by && last.configuration == configuration)
-            .map(|last| last.first.at);
+        let before = by.insert(now.by.server, write).filter(|last| last.first.by == now.by);
         if !now.is_up {
             return None;
         }
@@ -94,28 +95,51 @@ impl Writes {
 }
 
 /// Returns a violation if another group or configuration accepted the write first, or the same
-/// incarnation applied it before.
+/// incarnation applied it before. `before` is that incarnation's last report of the write.
 fn check_accepted_once(
     current: ShardReport<'_>,
     Request { client, sequence }: Request,
     (write, first): (Write, Write),
-    before: Option<EventStamp>,
+    before: Option<Write>,
 ) -> Option<Violation> {
-    let (name, at) = (current.name(), current.now.at);
-    let (own, other) = (write.configuration, first.configuration);
-    let (who, earlier) = match before {
-        _ if (first.gid, other) != (write.gid, own) => {
-            (current.name_of(first.first), first.first.at)
-        }
-        Some(before) => (name, before),
-        None => return None,
+    let is_same_group = first.gid == write.gid;
+    let earlier = if is_same_group && first.configuration == write.configuration {
+        before.filter(|before| before.configuration == write.configuration)?
+    } else {
+        before.filter(|_| is_same_group).unwrap_or(first)
+    };
+    let name = current.name();
+    let who = current.name_of(earlier.first);
+    let applied = format!("in configuration {} at {}", earlier.configuration, earlier.first.at);
+    let conflict = if !is_same_group || before.is_some() {
+        format!(
+            "{who} had already applied it {applied}: the owner of a shard must recognize a retry"
+        )
+    } else if earlier.first.by.server == write.first.by.server {
+        format!(
+            "before its restart it applied that request {applied}{}",
+            snapshots(current, &[write])
+        )
+    } else {
+        let snapshots = snapshots(current, &[write, earlier]);
+        format!("{who} applied it {applied}: two replicas of one group disagree{snapshots}")
     };
     let what = format!(
-        "{name} applied request {sequence} of clerk {client} in configuration {own} at {at}, but \
-         {who} had already applied it in configuration {other} at {earlier}: the owner of a shard \
-         must recognize a retry"
+        "{name} applied request {sequence} of clerk {client} in configuration {} at {}, but \
+         {conflict}",
+        write.configuration, write.first.at
     );
-    Some(Violation::of(Rule::AcceptedOnce, what, [earlier]))
+    Some(Violation::of(Rule::AcceptedOnce, what, [earlier.first.at]))
+}
+
+/// Names the snapshots that had reached the servers of these writes, because a snapshot replaces a
+/// server's state.
+fn snapshots(current: ShardReport<'_>, writes: &[Write]) -> String {
+    let received = |write: &Write| {
+        let name = current.name_of(write.first);
+        Some(format!(". {name} got a leader's snapshot at {}", write.snapshot?))
+    };
+    writes.iter().filter_map(received).collect()
 }
 
 fn check_not_outdated(current: ShardReport<'_>, shard: Shard, later: Write) -> Violation {
