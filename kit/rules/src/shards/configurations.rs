@@ -117,11 +117,11 @@ impl Configurations {
         let had_been = match latest {
             Some((latest, _)) if *latest == before => return None,
             Some((latest, earlier)) => format!("its latest was {latest}, at {}", earlier.at),
-            None => "it had adopted none".to_owned(),
+            None => "it had reported none".to_owned(),
         };
         let what = format!(
             "{name} adopted configuration {number} at {at}, but no server of group {gid} had \
-             adopted {before}: {had_been}"
+             reported {before}: {had_been}"
         );
         let earlier = latest.map(|(_, earlier)| earlier.at);
         Some(Violation::of(Rule::NextConfiguration, what, earlier.into_iter().chain([at])))

@@ -105,8 +105,8 @@ impl Moves {
         }
         let (name, at, owner) = (current.name(), current.now.at, group(owner));
         let what = format!(
-            "{name} deleted shard {number} at {at}, but no server of {owner}, which has owned it \
-             since configuration {configuration}, had reported installing it"
+            "{name} deleted shard {number} at {at}, but no server of {owner}, its owner in \
+             configuration {configuration}, had reported installing it"
         );
         Some(Violation::of(Rule::DeletedLast, what, [at]))
     }

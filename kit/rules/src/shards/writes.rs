@@ -162,7 +162,7 @@ fn check_ownership(current: ShardReport<'_>, shard: Shard, owner: u64) -> Option
     let Shard { number, configuration } = shard;
     let what = format!(
         "{name} wrote to shard {number} at {at}, but {owner} owns it in configuration \
-         {configuration}: check the owner when you apply a write, not when it arrives"
+         {configuration}"
     );
     Some(Violation::of(Rule::OneWriter, what, []))
 }
