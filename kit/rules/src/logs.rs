@@ -212,7 +212,7 @@ impl LogRules {
                     let last = (last_index, last_term);
                     self.configurations.record_log_end(now.by.server, term, last);
                 }
-                let logs = (&server.acknowledged, &server.has, &server.snapshots);
+                let logs = (&server.acknowledged, &server.snapshots);
                 acked_entries_kept::on_candidacy(term, (last_term, last_index), logs, now)
             }
             _ => None,

@@ -34,12 +34,6 @@ impl ReceivedRanges {
         *seen = run.first.min(*seen.start())..=run.last.max(*seen.end());
     }
 
-    /// Returns the term of an older entry that the server may have had at this index, before the
-    /// entry of this term.
-    pub(crate) fn before(&self, index: u64, term: u64) -> Option<u64> {
-        self.0.range(..term).rev().find(|(_, seen)| seen.contains(&index)).map(|(term, _)| *term)
-    }
-
     pub(crate) fn has_previous_entry(&self, append: &Append) -> bool {
         self.0.get(&append.previous_term).is_some_and(|it| it.contains(&append.previous_index))
     }

@@ -26,7 +26,6 @@
 //! message belongs to its own term, and is not compared with what the server acknowledged in a
 //! later term.
 
-use super::ack_matches_log::ReceivedRanges;
 use super::acknowledged::{AckHistory, AckedEntry};
 use super::snapshots::Snapshots;
 use crate::liveness::Actor;
@@ -41,9 +40,8 @@ pub(crate) fn claim(append: &Append, logs: &AckHistory) -> Option<AckedEntry> {
 }
 
 /// Reports that a server denied the previous entry of a request, although it must still have it.
-pub(crate) fn on_denied(claim: AckedEntry, has: &ReceivedRanges, now: Actor) -> Violation {
-    let other = has.before(claim.index, claim.term);
-    violation(claim, " it denied having this entry", other, now)
+pub(crate) fn on_denied(claim: AckedEntry, now: Actor) -> Violation {
+    claim.violation(Rule::Keeps, " it denied having this entry", now)
 }
 
 /// Called when a server asks for votes in a term. `last` is its last entry: the term, then the
@@ -51,7 +49,7 @@ pub(crate) fn on_denied(claim: AckedEntry, has: &ReceivedRanges, now: Actor) -> 
 pub(crate) fn on_candidacy(
     term: u64,
     last: (u64, u64),
-    (logs, has, snapshots): (&AckHistory, &ReceivedRanges, &Snapshots),
+    (logs, snapshots): (&AckHistory, &Snapshots),
     now: Actor,
 ) -> Option<Violation> {
     let claim = logs.before(term)?.last();
@@ -64,10 +62,10 @@ pub(crate) fn on_candidacy(
          last"
     );
     let Some(question) = snapshot_question(last_index, claim.index, &snapshots.received) else {
-        return Some(violation(claim, &does, has.before(claim.index, claim.term), now));
+        return Some(claim.violation(Rule::Keeps, &does, now));
     };
     let does = format!("{does}; {question}");
-    Some(claim.violation(Rule::Keeps, &does, "", now))
+    Some(claim.violation(Rule::Keeps, &does, now))
 }
 
 /// What to ask if a candidate's log ends at or before the end of a snapshot that it took or
@@ -95,17 +93,7 @@ pub(crate) fn on_leader_entries(
     let (claim, sent) = (held.claim(index)?, append.term_at(index)?);
     let term = append.term;
     let does = format!(", as the leader of term {term}, it sent entry {index} of term {sent}");
-    Some(violation(claim, &does, Some(sent), now))
-}
-
-/// Reports that an acknowledged entry is gone. `other` is the term of another entry that may be at
-/// its index instead.
-fn violation(claim: AckedEntry, does: &str, other: Option<u64>, now: Actor) -> Violation {
-    let never = match other {
-        Some(term) => format!("was the entry of term {term} never replaced"),
-        None => "was it never in the log".to_owned(),
-    };
-    claim.violation(Rule::Keeps, does, &format!("; was it truncated, or {never}?"), now)
+    Some(claim.violation(Rule::Keeps, &does, now))
 }
 
 #[test]

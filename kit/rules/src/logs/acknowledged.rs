@@ -84,15 +84,14 @@ impl AckedEntries {
 }
 
 impl AckedEntry {
-    /// Reports that the server contradicts this acknowledgement by what it does now. `why` is the
-    /// likely reason if it has not crashed since.
-    pub(crate) fn violation(self, rule: Rule, does: &str, why: &str, now: Actor) -> Violation {
+    /// Reports that the server contradicts this acknowledgement by what it does now.
+    pub(crate) fn violation(self, rule: Rule, does: &str, now: Actor) -> Violation {
         let AckedEntry { index, term, latest_ack } = self;
         let what = format!(
             "{} acknowledged entry {index} of term {term} to S{} at {}, but at {}{does}",
             now.by, latest_ack.to, latest_ack.at, now.at,
         );
-        now.contradiction(latest_ack.at, rule, what, ("entry", why))
+        now.contradiction(latest_ack.at, rule, what, ("entry", ""))
     }
 }
 

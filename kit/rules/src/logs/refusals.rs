@@ -72,7 +72,7 @@ impl ServerLogState {
     ) -> Option<Violation> {
         let lost = handler.claim.filter(|it| !self.may_deny(it.index, sees_applied_commands));
         self.on_gap(&handler.call);
-        Some(acked_entries_kept::on_denied(lost?, &self.has, now))
+        Some(acked_entries_kept::on_denied(lost?, now))
     }
 
     /// Called when the server has neither acknowledged a request nor denied its previous entry.

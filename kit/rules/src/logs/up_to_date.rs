@@ -28,5 +28,5 @@ pub(crate) fn on_granted(handler: &Handler, now: Actor) -> Option<Violation> {
         " it voted in term {term} for S{candidate}, whose last entry is {last_index} of term \
          {last_term}"
     );
-    Some(claim.violation(Rule::UpToDate, &does, "", now))
+    Some(claim.violation(Rule::UpToDate, &does, now))
 }
