@@ -92,14 +92,18 @@ impl FollowerCommits {
 
     /// Reports that the server applied an entry that it may not apply yet.
     pub(crate) fn violation(&self, index: u64, Actor { by, at, .. }: Actor) -> Violation {
-        let FollowerCommits { terms, max_applicable, term } = self;
-        let TermReceipts { commit, matched, at: since } =
-            terms.get(term).copied().unwrap_or_default();
-        let what = format!(
-            "{by} applied entry {index} at {at}, but may apply entries only up to \
-             {max_applicable}. In term {term}, the latest in which it heard from a leader, it \
-             learned commit index {commit} and accepted entries up to {matched}"
+        let term = self.term;
+        let receipts = self.terms.get(&term).copied();
+        let TermReceipts { commit, matched, at: since } = receipts.unwrap_or_default();
+        let mut what = format!(
+            "{by} applied entry {index} at {at}, before it could know that this entry is committed"
         );
+        if receipts.is_some() {
+            what += &format!(
+                ". In term {term}, the latest in which it got an AppendEntries, it knew of commit \
+                 index {commit} and accepted no entry after {matched}"
+            );
+        }
         Violation::of(Rule::CommitsMatched, what, [since])
     }
 }

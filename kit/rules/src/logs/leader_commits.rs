@@ -249,8 +249,8 @@ impl LeaderCommits {
         let members = self.configurations.last()?;
         let mut what = format!("{by}, leader of term {term}, {did} {commit} at {at}, but ");
         let rule = if self.held_back >= commit {
-            what += "committed it through a later entry of its own term, which no majority had \
-                     confirmed to it";
+            what += "no majority had confirmed an entry of its own term to it. It had waited to \
+                     commit the earlier entries";
             Rule::CommitsMajority
         } else if counted >= commit {
             what += "no majority had confirmed an entry of its own term to it";
