@@ -48,6 +48,8 @@ struct Voter {
     /// The terms in which this incarnation is known to have led. A late thread may still send in an
     /// earlier one.
     led: SortedSet<u64>,
+    /// The terms in which earlier incarnations received votes.
+    received_before_restart: SortedSet<u64>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -57,6 +59,8 @@ struct Vote {
     since: EventStamp,
     /// Whether the vote may have been counted, so that it must survive a crash.
     is_binding: bool,
+    /// Whether the server was seen to lead the term, which counts as a vote for itself.
+    is_leadership: bool,
 }
 
 /// A set of servers. `None` is an unknown one, which may be any server.
@@ -79,13 +83,17 @@ impl VoteRules {
             EventKind::Started { .. } => {
                 let mut voted = std::mem::take(&mut server.voted);
                 voted.retain(|_, vote| vote.is_binding && self.options.persistence);
-                *server = Voter { voted, ..Voter::default() };
+                let mut received_before_restart =
+                    std::mem::take(&mut server.received_before_restart);
+                received_before_restart.extend(server.received.keys().copied());
+                *server = Voter { voted, received_before_restart, ..Voter::default() };
             }
             EventKind::Sent { call } => return self.on_sent(call, now, logs),
             EventKind::Answered { call, fact: Some(Fact::Vote { granted: true, .. }), .. } => {
                 let Some(Fact::RequestVote { term, .. }) = call.fact else { return None };
                 let candidate = call.sender()?.server;
-                let vote = Vote { candidate, since: now.at, is_binding: true };
+                let vote =
+                    Vote { candidate, since: now.at, is_binding: true, is_leadership: false };
                 return self.record_vote(term, vote, now);
             }
             EventKind::Delivered { fact: Some(Fact::Vote { granted: false, .. }), .. } => {}
@@ -121,7 +129,12 @@ impl VoteRules {
                     (*latest, *voters) = (term, Voters::new());
                 }
                 self.asked_twice |= !voters.insert(call.to);
-                let vote = Vote { candidate: now.by.server, since: now.at, is_binding: false };
+                let vote = Vote {
+                    candidate: now.by.server,
+                    since: now.at,
+                    is_binding: false,
+                    is_leadership: false,
+                };
                 self.record_vote(term, vote, now)
             }
             Fact::AppendEntries { term, .. } => {
@@ -154,11 +167,16 @@ impl VoteRules {
             true => "; if one of them is a PreVote, its fact must be `Fact::Other`",
             false => "",
         };
-        let earlier = name(first.candidate);
-        let candidate = name(vote.candidate);
-        let what = format!(
-            "{by} voted for {earlier} in term {term} at {since} and for {candidate} at {at}"
-        );
+        let earlier = match first.is_leadership {
+            true => format!("led term {term}"),
+            false => format!("voted for {} in term {term}", name(first.candidate)),
+        };
+        let later = match (first.is_leadership, vote.is_leadership) {
+            (_, true) => "led that term".to_owned(),
+            (true, false) => format!("voted for {}", name(vote.candidate)),
+            (false, false) => format!("for {}", name(vote.candidate)),
+        };
+        let what = format!("{by} {earlier} at {since} and {later} at {at}");
         Some(now.contradiction(since, Rule::OneVote, what, ("vote", why)))
     }
 
@@ -174,7 +192,8 @@ impl VoteRules {
         if !self.servers[leader.server].led.insert(term) {
             return None;
         }
-        let vote = Vote { candidate: leader.server, since: now.at, is_binding: true };
+        let vote =
+            Vote { candidate: leader.server, since: now.at, is_binding: true, is_leadership: true };
         if let Some(violation) = self.record_vote(term, vote, now) {
             return Some(violation);
         }
@@ -191,8 +210,10 @@ impl VoteRules {
         }
         let members = configurations.last()?;
         let (votes, quorum) = (votes(members), quorum(members.len()));
+        let has_lost_votes = server.received_before_restart.contains(&term);
+        let had = if has_lost_votes { "since its restart it had" } else { "had" };
         let what = format!(
-            "{leader} {sign} {term} at {}, but had only {} of the {quorum} votes that a \
+            "{leader} {sign} {term} at {}, but {had} only {} of the {quorum} votes that a \
              majority{} needs:{}",
             now.at,
             votes.len(),

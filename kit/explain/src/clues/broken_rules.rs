@@ -142,7 +142,12 @@ impl Accused<'_> {
             (!has_led, "majority-too-small"),
             (!has_led, "role-not-checked"),
         ]);
-        Some(finding(sentence!("leads-without-election", server = self.name(), term), mistakes))
+        let server = self.name();
+        let seen = match self.events_of_all_lives().any(asks) {
+            true => sentence!("leads-without-new-election", server, term),
+            false => sentence!("leads-without-election", server, term),
+        };
+        Some(finding(seen, mistakes))
     }
 
     fn miscounted_votes(&self) -> Option<Finding> {
