@@ -133,7 +133,9 @@ impl<'a, M: Model> Partition for ModelHistory<'a, M> {
         let state =
             order.iter().fold(start, |state, &operation| self.state_after(&state, operation));
         let state = self.model.describe_state(&state);
-        format!("{}, where the state could only be {state}", self.describe(stuck, &[]))
+        // Overlapping writes may allow other states too.
+        let operation = self.describe(stuck, &[]);
+        format!("{operation}, where the state was {state} in the longest order found")
     }
 }
 

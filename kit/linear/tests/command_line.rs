@@ -66,7 +66,7 @@ fn histories_of_earlier_releases_keep_their_verdicts() {
         ("3bc8241/histories/ok.porcupine.edn", 0, "3 operations"),
         ("69c7067/histories/illegal.jsonl", 1, r#"get returned """#),
         ("3bc8241/histories/illegal.jsonl", 1, r#"get returned """#),
-        ("3bc8241/histories/illegal.jepsen.log", 1, "read -> 1, where the state could only be 2"),
+        ("3bc8241/histories/illegal.jepsen.log", 1, "read -> 1, where the state was 2 in the"),
         ("69c7067/kept-run-3a/history.jsonl", 1, r#"not linearizable: key "4", 86 operations"#),
         ("3bc8241/kept-run-3a/history.jsonl", 1, r#"get returned "before 1""#),
         ("69c7067/kept-run-3a", 1, "1342 operations"),

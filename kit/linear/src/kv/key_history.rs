@@ -100,17 +100,17 @@ impl Partition for KeyHistory<'_> {
 
     fn explain_stuck(&self, order: &[usize], stuck: usize) -> String {
         let Effect::Get(position) = self.effect(stuck) else {
-            return String::from("no time is left for it to take effect");
+            return String::from("it is missing from the longest order found");
         };
         let value = self.key.values.text(position);
         let present = AttributedValue::after_operations(self, order);
         let common = present.common_prefix_length(&value);
         let returned = format!("get returned {}", excerpt(&value, common));
         if present.text.is_empty() {
-            return format!("{returned}, but the value was \"\" then");
+            return format!("{returned}, but the value was \"\" in the longest order found");
         }
         format!(
-            "{returned}\n  but the value was {}\n  {}",
+            "{returned}\n  but the value was {} in the longest order found\n  {}",
             excerpt(&present.text, common),
             self.describe_difference(&value, &present, common, self.times(stuck).returned)
         )

@@ -42,8 +42,8 @@ fn the_operation_without_a_place_is_marked_and_explained() {
     let stuck: Vec<bool> =
         (0..3).map(|number| view["operations"][number]["stuck"] == true).collect();
     assert_eq!(stuck, [false, true, false]);
-    let reason = "Client 1, line 6: read -> 2, where the state could only be 1. write 2 (line 4) \
-                  is recorded as failed, so it counts as not done";
+    let reason = "Client 1, line 6: read -> 2, where the state was 1 in the longest order found. \
+                  write 2 (line 4) is recorded as failed, so it counts as not done";
     assert_eq!(view["reason"], reason);
     assert_eq!(view["events"][0]["says"], "nemesis: start nil");
     assert_eq!(view["events"][1]["says"], "recorded as failed: write 2");

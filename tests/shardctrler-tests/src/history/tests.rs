@@ -56,7 +56,7 @@ fn a_query_sees_what_was_done_before_it() {
     let first = "operations are linearizable: no order explains these 3 operations and the 2 \
                  configurations that they made\n";
     assert!(wrong.starts_with(first), "{wrong}");
-    assert!(wrong.contains("query the newest: 1, where the state could only be 2 "), "{wrong}");
+    assert!(wrong.contains("query the newest: 1, where the state was 2 "), "{wrong}");
 }
 
 #[test]
