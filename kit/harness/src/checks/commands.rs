@@ -171,8 +171,8 @@ impl<V: Clone + Ord + Display> Commands<V> {
         let reached = live.map(|server| self.reached[server]).max().unwrap_or(0);
         let Some(lost) = self.at(reached + 1) else { return Ok(()) };
         let what = format!(
-            "S{} had applied {} at index {}, but at the end no server has applied more than \
-             index {reached}",
+            "S{} had applied {} at index {}, but at the end no running server has applied \
+             more than index {reached}",
             lost.first_by,
             lost.value,
             reached + 1
@@ -195,7 +195,9 @@ impl<V: Clone + Ord + Display> Commands<V> {
         };
         let strange = (1..).zip(&log.applied).find(is_strange);
         let Some((index, Applied { value, .. })) = strange else { return Ok(()) };
-        let what = format!("{value} was applied at index {index}, where no leader had put it");
+        let what = format!(
+            "{value} was applied at index {index}, but no `start` returned that index for it"
+        );
         Err(broken(Rule::OnlyCommands, index, what))
     }
 

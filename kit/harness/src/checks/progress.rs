@@ -95,10 +95,9 @@ impl Progress {
         let before = before.map_or(0, |(_, term)| *term);
         match self.terms.last().map_or(0, |(_, term)| *term) {
             latest if latest > before => {
-                format!("none of them led, while terms rose from {before} to {latest}")
+                format!("none said it led, while terms rose from {before} to {latest}")
             }
-            0 => String::from("no server started an election"),
-            latest => format!("none of them led, and no server went beyond term {latest}"),
+            latest => format!("none said it led, and no server went beyond term {latest}"),
         }
     }
 
@@ -158,7 +157,7 @@ mod tests {
         let text = progress.standstill(&[0, 2], at(1000), at(3000));
         assert_eq!(
             text,
-            "none of them led, and no server went beyond term 4; S2 stayed at index 86"
+            "none said it led, and no server went beyond term 4; S2 stayed at index 86"
         );
         let text = progress.standstill(&[1], at(1000), at(9000));
         assert_eq!(text, "S1 led term 4 until 2.990 s; S1 stayed at index 0");
@@ -167,12 +166,13 @@ mod tests {
     #[test]
     fn elections_that_nobody_wins_and_none_at_all() {
         let mut progress = Progress::new(3);
-        assert_eq!(progress.standstill(&[0], at(0), at(5000)), "no server started an election");
+        let text = progress.standstill(&[0], at(0), at(5000));
+        assert_eq!(text, "none said it led, and no server went beyond term 0");
         for term in 1..15 {
             progress.seen(0, says(term, false), at(300 * term));
         }
         let text = progress.standstill(&[0, 1, 2], at(1000), at(5000));
-        assert_eq!(text, "none of them led, while terms rose from 3 to 14");
+        assert_eq!(text, "none said it led, while terms rose from 3 to 14");
     }
 
     #[test]

@@ -110,7 +110,10 @@ fn a_command_is_applied_where_a_leader_put_it_and_nowhere_else() {
     }
     check_placed(&[8, 8]).unwrap_err();
     let violation = check_placed(&[7, 8, 7]).unwrap_err();
-    assert_eq!(violation.what, "7 was applied at index 3, where no leader had put it");
+    assert_eq!(
+        violation.what,
+        "7 was applied at index 3, but no `start` returned that index for it"
+    );
 }
 
 #[test]
