@@ -77,6 +77,12 @@ impl Accused<'_> {
         history::replay(before, self.header).servers.swap_remove(self.server.server)
     }
 
+    /// Whether no event is missing after this one. Without an event, the whole run must be there.
+    fn is_whole_since(&self, event: Option<&Event>) -> bool {
+        let first = &self.events[viewer::gaps::complete_from(self.events)];
+        first.number <= event.map_or(1, |event| event.number)
+    }
+
     fn events_of_all_lives(&self) -> impl Iterator<Item = &Event> {
         self.events.iter().filter(|event| event.what.server() == Some(self.server.server))
     }
@@ -186,8 +192,9 @@ impl Accused<'_> {
     }
 }
 
+/// A request that is not in the paper shows no term.
 fn is_before(call: &Call, term: u64) -> bool {
-    call.fact.as_ref().is_some_and(|request| request.term() < term)
+    call.fact.as_ref().is_some_and(|request| *request != Fact::Other && request.term() < term)
 }
 
 /// Returns the term that a server leads in this event.

@@ -39,6 +39,8 @@ pub(super) struct Elections {
     led: SortedSet<u64>,
     /// The terms in which a server said that it leads.
     claimed: SortedSet<u64>,
+    /// When each server last sent a request without a fact, which may have been a heartbeat.
+    last_without_fact: SortedMap<usize, Duration>,
 }
 
 /// A vote that was refused although the candidate's log was up to date.
@@ -65,6 +67,9 @@ impl Elections {
         let Some(call) = event.what.call() else { return };
         let (Some(from), Some(to)) = (call.sender().map(|it| it.server), call.to) else { return };
         match (&event.what, &call.fact) {
+            (EventKind::Sent { .. }, None) => {
+                self.last_without_fact.insert(from, event.at);
+            }
             (EventKind::Sent { .. }, Some(Fact::AppendEntries { term, .. })) => {
                 self.led.insert(*term);
             }
@@ -123,6 +128,7 @@ impl Elections {
             // The candidate also has its own vote.
             (voters.len() + 1) * 2 > header.servers
                 && !self.led.contains(&key.0)
+                && self.last_without_fact.get(&key.1).is_none_or(|last| last < at)
                 && self.election_end(**key, now) > *at + MAX_REQUEST_GAP
         };
         let ((term, candidate), (voters, _)) = self.won.iter().rfind(elected)?;

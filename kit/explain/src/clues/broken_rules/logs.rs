@@ -115,7 +115,10 @@ impl Accused<'_> {
         let Some((call, append)) = arrived.iter().rfind(|(_, it)| it.commit >= index) else {
             let mistakes =
                 ["restart-index-too-high", "leader-commit-not-limited", "applies-uncommitted"];
-            return Some(finding(sentence!("no-leader-commit-reaches", server, index), mistakes));
+            let seen = sentence!("no-leader-commit-reaches", server, index);
+            let is_start = |event: &&Event| matches!(event.what, EventKind::Started { .. });
+            let start = self.own_events().find(is_start);
+            return self.is_whole_since(start).then(|| finding(seen, mistakes));
         };
         let is_refused = self.own_events().any(|event| {
             matches!(&event.what, EventKind::Answered {
@@ -163,7 +166,7 @@ impl Accused<'_> {
         let mut accepting = course::SortedSet::new();
         for (call, reply) in self.replies_in(term) {
             match reply {
-                Fact::Vote { .. } => {}
+                Fact::Vote { .. } | Fact::Other => {}
                 _ if is_before(call, term) => old = true,
                 Fact::Appended { matched: false, .. } => refused = true,
                 _ => drop(accepting.insert(call.to)),

@@ -115,6 +115,9 @@ impl Accused<'_> {
         };
         let (request, own) = (call.fact.as_ref()?, self.events_of_all_lives().collect::<Vec<_>>());
         let save = own.iter().rposition(|event| is_save(event));
+        if !self.is_whole_since(save.map(|save| own[save])) {
+            return None;
+        }
         let learned = own.iter().position(|it| term_in(it) >= Some(request.term()))?;
         let is_new_term = save.is_none_or(|save| save < learned);
         let log = self.state_before().log;
