@@ -119,7 +119,7 @@ fn under_service(history: &History<'_>) -> Option<Finding> {
 }
 
 fn last_wait(history: &History<'_>) -> Option<Finding> {
-    let spell = history.waits.current()?;
+    let spell = history.waits.current().filter(|spell| history.can_tell(spell.wait))?;
     let finding = match spell.wait {
         Wait::Leader => return Some(elections::no_leader(history)),
         Wait::Commit => applying::not_committed(history, spell),

@@ -1,13 +1,13 @@
 //! What one group has done, from the last gap in the events until the failure.
 
 use super::exchange::{self, Exchange};
-use super::waits::Waits;
+use super::waits::{Wait, Waits};
 use crate::{Finding, Sentence, sentence};
 use course::StepKind;
 use std::ops::Range;
 use std::time::Duration;
 use trace::file::AnnotatedTrace;
-use trace::{Entries as _, Event, EventKind, Server};
+use trace::{Append, Entries as _, Event, EventKind, Role, Server};
 use viewer::gaps::{complete_from, is_whole};
 use viewer::{ClusterState, steps, words};
 
@@ -20,6 +20,8 @@ pub(super) struct History<'t> {
     pub waits: Waits<'t>,
     /// All servers at the failure, as the events show them.
     pub servers: Vec<Server>,
+    /// Whether a leader's request to a peer, or the reply to it, has no fact.
+    lacks_leaders_facts: bool,
 }
 
 impl<'t> History<'t> {
@@ -34,12 +36,21 @@ impl<'t> History<'t> {
         let sees_services =
             is_whole(all) && events.iter().any(|it| matches!(it.what, EventKind::Took { .. }));
         let mut waits = Waits::new(group.clone().filter(|_| sees_services).collect(), events[0].at);
+        let mut lacks_leaders_facts = false;
         for event in events.iter().filter(is_own) {
             cluster.see(event);
+            lacks_leaders_facts |= lacks_leaders_fact(event, &cluster.servers, &group);
             waits.see(event, &cluster.servers, group.clone());
         }
         let exchanges = exchange::all(events, &group);
-        History { trace, events, group, exchanges, waits, servers: cluster.servers }
+        let servers = cluster.servers;
+        History { trace, events, group, exchanges, waits, servers, lacks_leaders_facts }
+    }
+
+    /// Whether the events can tell this kind of wait. Without facts, a follower always seems to
+    /// wait for a request.
+    pub fn can_tell(&self, wait: Wait) -> bool {
+        !self.lacks_leaders_facts || matches!(wait, Wait::Leader | Wait::Commit | Wait::Apply)
     }
 
     pub fn now(&self) -> Duration {
@@ -148,6 +159,17 @@ impl<'t> History<'t> {
             finding.add_detail(sentence!("label-logs"), text, None);
         }
     }
+}
+
+fn lacks_leaders_fact(event: &Event, servers: &[Server], group: &Range<usize>) -> bool {
+    let call = match &event.what {
+        EventKind::Sent { call } if call.fact.is_none() => call,
+        EventKind::Delivered { call, fact: None } if Append::of_call(call).is_some() => call,
+        _ => return false,
+    };
+    let sender = call.sender().and_then(|sender| servers.get(sender.server));
+    sender.is_some_and(|sender| sender.role == Role::Leader)
+        && call.to.is_some_and(|to| group.contains(&to))
 }
 
 /// The snapshot, and the entries of the last terms: `snapshot to 9, 10-12 (t1), 13 (t3)`.

@@ -19,7 +19,8 @@ const MAX_KINDS: usize = 3;
 /// Describes the time after `since`. Returns `None` if the group has hardly waited in it.
 pub(super) fn describe(history: &History<'_>, since: Duration) -> Option<Finding> {
     let mut by_wait: SortedMap<Wait, Vec<&Spell>> = SortedMap::new();
-    for spell in history.waits.spells.iter().filter(|spell| spell.until.at > since) {
+    let spells = history.waits.spells.iter().filter(|spell| history.can_tell(spell.wait));
+    for spell in spells.filter(|spell| spell.until.at > since) {
         by_wait.entry(spell.wait).or_default().push(spell);
     }
     let total =
