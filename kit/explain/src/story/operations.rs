@@ -113,8 +113,8 @@ fn with_remark(timeline: &Timeline<'_>, operation: &Operation<'_>, row: Sentence
     }
 }
 
-/// Whether a server has answered although no majority has accepted anything from it since the
-/// operation began.
+/// Whether a server has answered although no majority has replied to it since the operation
+/// began.
 fn lacks_round(timeline: &Timeline<'_>, answer: &Exchange<'_>) -> bool {
     let Some(operation) = answer.operation.map(|own| &timeline.operations[own]) else {
         return false;
@@ -126,8 +126,11 @@ fn lacks_round(timeline: &Timeline<'_>, answer: &Exchange<'_>) -> bool {
     let is_known = viewer::gaps::complete_from(during) == 0
         && timeline.events.iter().any(|event| is_accepted(&event));
     let own = during.iter().filter(|event| event.what.server() == Some(answer.to));
+    // A leader may confirm its role with a message of the solution's own.
+    let replies = own.filter(|event| matches!(event.what, EventKind::Delivered { .. }));
+    let is_peer = |server: &usize| timeline.group_of(*server) == timeline.group_of(answer.to);
     let peers: SortedSet<usize> =
-        own.filter(is_accepted).filter_map(|event| event.what.call()?.to).collect();
+        replies.filter_map(|event| event.what.call()?.to).filter(is_peer).collect();
     let size = timeline.group_of(answer.to).map_or(0, |group| timeline.groups[group].1.len());
     is_known && !timeline.is_from_follower(answer) && peers.len() < size / 2
 }

@@ -43,7 +43,11 @@ fn on_key<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Option<Row<'t>>
             && !write.is_read()
             && write.returned.is_none_or(|returned| returned.number > earlier.called.number)
     };
-    if earlier.result == wrong.result || timeline.operations.iter().any(may_intervene) {
+    let may_lack_write = earlier.called.at < timeline.complete_since;
+    if may_lack_write
+        || earlier.result == wrong.result
+        || timeline.operations.iter().any(may_intervene)
+    {
         return None;
     }
     let Row { event, text } = operations::row(timeline, earlier);

@@ -107,9 +107,9 @@ pub(super) fn restarts<'t>(timeline: &Timeline<'t>, servers: &SortedSet<usize>) 
             continue;
         };
         match event.what {
-            EventKind::Saved { snapshot_bytes: 1.., .. } if !down.contains(&server) => {
-                with_snapshot.insert(server);
-            }
+            EventKind::Saved { .. } if down.contains(&server) => {}
+            EventKind::Saved { snapshot_bytes: 0, .. } => _ = with_snapshot.remove(&server),
+            EventKind::Saved { .. } => _ = with_snapshot.insert(server),
             EventKind::Crashed { .. } => _ = down.insert(server),
             EventKind::Started { .. } if down.contains(&server) => {
                 down.remove(&server);

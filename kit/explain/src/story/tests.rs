@@ -225,6 +225,8 @@ fn a_read_without_a_round_and_a_handler_that_hangs_are_named() {
         |steps: [&str; 3]| told(&steps.join("\n"), CauseId::ReadsLastWrite, "stale").remove(2);
     assert_eq!(read([asks, round, answers]), "client 1: get \"a\" returns 3 bytes from S0");
     assert!(read([round, asks, answers]).ends_with("answered before a majority replied"));
+    let own_round = format!("{asks}\nS0 -> S1 other other");
+    assert!(read([round, &own_round, answers]).ends_with("from S0"));
     assert!(told(asks, CauseId::ClerkAnswered, "it waits")[1].ends_with("has not returned"));
 }
 

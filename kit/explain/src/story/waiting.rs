@@ -33,7 +33,14 @@ pub(super) fn story<'t>(
     };
     let own: Vec<&Exchange<'t>> = timeline.exchanges.iter().filter(is_own).collect();
     let kinds = kinds(timeline, &own);
-    let mut verdict = verdict(timeline, client, &own, &kinds);
+    let call = subject.operations.last().map(|position| &timeline.operations[*position]);
+    let last_seen = own.last().map(|last| last.sent).or(call.map(|call| call.called));
+    // Later requests, and the reply to the last one, may be among the missing events.
+    let mut verdict = if last_seen.is_some_and(|event| event.at < timeline.complete_since) {
+        sentence!("story-silent", client, since = timeline.complete_since)
+    } else {
+        verdict(timeline, client, &own, &kinds)
+    };
     if let Some(groups) = unasked_receivers(timeline, subject, &own) {
         verdict = sentence!("story-unasked", verdict, groups);
     }
@@ -45,7 +52,6 @@ pub(super) fn story<'t>(
         rows.extend(group_state::rows(timeline, group, own[0].sent));
     }
     if rows.is_empty() {
-        let call = subject.operations.last().map(|position| &timeline.operations[*position]);
         rows.extend(call.map(|call| operations::row(timeline, call)));
     }
     Some(Story { heading: sentence!("story-verdict", thing = thing.clone(), verdict), rows })

@@ -157,7 +157,8 @@ fn slow_gets() -> AnnotatedTrace {
 fn a_slow_operation_has_its_longest_wait_and_the_time_of_its_entry() {
     let rows = texts(&slow_gets(), Cause::new(CauseKind::Check, CauseId::OperationSpeed, ""));
     let wait = "the handler waits 0.060 s at rsm/src/lib.rs:7";
-    assert_shows(&rows, &[wait, "begins on S0", "is in S0's log, and is saved", "sends entry 1"]);
+    let save = "S0 saves a larger Raft state, before it sends entry 1";
+    assert_shows(&rows, &[wait, "begins on S0", save, "Raft sends entry 1"]);
 }
 
 #[test]
@@ -187,4 +188,15 @@ fn a_move_that_reaches_only_followers_is_shown_to_a_waiting_client() {
         client 1 -> G2.0 KV.Use silent | Get | WrongGroup"#;
     let rows = told(&format!("{SHARDED}\n{steps}"), CauseId::ClerkAnswered, "it waits");
     assert!(rows.iter().any(|row| row.starts_with("G1 to G2.1 G2.2: Install")), "{rows:?}");
+}
+
+#[test]
+fn a_client_is_silent_only_since_the_gap_in_the_events() {
+    let mut trace = annotated(&format!(
+        "{GET}\nclient 1 -> S0 KV.Get arrived | Get\n-- missing\n\
+         at 3000\n-- wait\nat 5000\n!! waits"
+    ));
+    trace.trace.events.remove(trace.events.len() - 3);
+    let rows = texts(&trace, Cause::new(CauseKind::Check, CauseId::ClerkAnswered, ""));
+    assert_shows(&rows, &["has sent nothing since 3.000 s"]);
 }
