@@ -92,9 +92,17 @@ fn of_departures(
         findings.push(note(loss, |step| sentence!("earlier-loss", step)));
     } else if let Some(first) = departures.first().filter(is_news) {
         // Only the first departure is certain not to follow from another one.
-        findings.push(note(first, |step| sentence!("other-departure", step)));
+        findings.push(match wrong.is_some_and(|wrong| is_same_moment(wrong, first)) {
+            true => note(first, |step| sentence!("same-moment", step)),
+            false => note(first, |step| sentence!("other-departure", step)),
+        });
     }
     findings
+}
+
+/// Whether a report shows the same server and the same time for both.
+fn is_same_moment(one: &Departure, other: &Departure) -> bool {
+    one.server == other.server && words::time(one.at) == words::time(other.at)
 }
 
 /// Returns the steps in the middle of which the run has ended.

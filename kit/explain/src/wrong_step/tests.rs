@@ -220,6 +220,19 @@ fn only_a_step_that_leads_to_the_failure_is_wrong() {
     );
 }
 
+#[test]
+fn a_departure_at_the_same_moment_is_not_called_unrelated() {
+    let steps = "-- S2 term=2 candidate\n-- S2 leader\nS2 -> S1 AppendEntries t2";
+    let mut trace = trace_text::trace(steps);
+    let apart = findings_after(trace.clone().into(), CauseId::ElectedByMajority);
+    assert!(apart.contains("| may be unrelated: S2 at "), "{apart}");
+    for event in &mut trace.events {
+        event.at = std::time::Duration::from_millis(300);
+    }
+    let together = findings_after(trace.into(), CauseId::ElectedByMajority);
+    assert!(together.contains("| at the same moment, S2 at 0.300 s: "), "{together}");
+}
+
 /// Returns the rows for a service that gets index 2 first.
 fn rows_of_gap(relation: Option<Relation>) -> Vec<String> {
     let steps = "a: S1 -> S0 AppendEntries t1 [1,1] commit 2 arrived\n\
