@@ -10,6 +10,8 @@ use crate::output::{WrongOutput, is_output};
 pub struct Subject<'j> {
     /// One attempt at the task.
     pub attempt: Option<&'j Attempt<'j>>,
+    /// The attempt in which the failure shows, if it belongs to another task.
+    pub victim: Option<&'j Attempt<'j>>,
     /// The files whose changes matter.
     pub files: Vec<&'j str>,
     /// The entries in which the failure shows, the most important first.
@@ -59,7 +61,8 @@ impl<'j> Journal<'j> {
             .or_else(|| wrong.input.as_ref().and_then(|name| latest(&|it| it.is_of_input(name))));
         let files = Vec::from_iter(wrong.file.as_deref().or(attempt.and_then(Attempt::output)));
         let evidence = attempt.zip(key).and_then(|(attempt, key)| self.rival_for(key, attempt));
-        self.traced_back(Subject { attempt, files, evidence: evidence.unwrap_or_default() }, key)
+        let evidence = evidence.unwrap_or_default();
+        self.traced_back(Subject { attempt, victim: None, files, evidence }, key)
     }
 
     /// If another task has reduced the same key, shows that, and a file that both have read.
@@ -147,7 +150,12 @@ impl<'j> Journal<'j> {
         let removals = self.positions(|entry| entry.act == Act::Removes);
         evidence
             .extend(removals.rev().find(|&at| at < seen && is_of_source(&self.entries[at].file)));
-        Subject { attempt: source.or(Some(victim)), files: files.unwrap_or_default(), evidence }
+        Subject {
+            attempt: source.or(Some(victim)),
+            victim: source.filter(|source| !source.has_same_task(victim)).and(Some(victim)),
+            files: files.unwrap_or_default(),
+            evidence,
+        }
     }
 
     /// The reads of files that the source's task has written, or all reads if there is no source.

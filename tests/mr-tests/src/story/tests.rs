@@ -122,7 +122,15 @@ fn a_missing_file_leads_to_the_task_that_was_still_running() {
          1 reads from-y
         *1 misses from-x
         *1 fails";
-    check(Focus::LastActOf(Who::Worker(1)), "the map task of x", case);
+    check(Focus::LastActOf(Who::Worker(1)), "the map task of x, and a task of W1", case);
+}
+
+#[test]
+fn a_task_is_not_named_after_others_that_read_the_same_file() {
+    let task = |it| format!("0 gets R{it}\n0 reads all\n0 writes mr-out-{it}\n0 sends R{it}\n");
+    let case = String::from_iter((0..2).map(task)) + "1 gets R2\n1 reads all\n1 stops";
+    let story = tell(&Vec::from_iter(case.lines().map(entry)), &Focus::LastActOf(Who::Worker(1)));
+    assert_eq!(story.heading, "a task of W1");
 }
 
 #[test]
