@@ -94,7 +94,7 @@ fn candidate(history: &History<'_>, requests: &[&Exchange<'_>]) -> Option<Senten
     for voter in history.group.clone().filter(|voter| *voter != last.from) {
         let asked = requests.iter().rfind(|it| it.to == voter && it.request.term() == term);
         let fate = match asked {
-            Some(asked) if asked.reply().is_some() => asked.fate(),
+            Some(asked) if asked.has_reply() => asked.fate(),
             Some(asked) if asked.arrived.is_some() => sentence!("fate-no-reply"),
             Some(_) => sentence!("fate-not-reached"),
             None => sentence!("fate-not-asked"),

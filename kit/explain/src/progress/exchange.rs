@@ -79,6 +79,11 @@ impl<'t> Exchange<'t> {
         }
     }
 
+    /// Whether a reply has reached the sender, even one without a fact.
+    pub fn has_reply(&self) -> bool {
+        matches!(self.end.map(|event| &event.what), Some(EventKind::Delivered { .. }))
+    }
+
     pub fn asks_for_vote(&self) -> bool {
         matches!(self.request, Fact::RequestVote { .. })
     }
