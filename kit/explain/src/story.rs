@@ -78,8 +78,11 @@ pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
     let subject = timeline.as_ref().and_then(|timeline| Subject::of(timeline, &cause));
     let wanted = timeline.as_ref().zip(subject.as_ref()).and_then(|(all, own)| wanted(all, own));
     let (chain, clue) = shards::find(evidence, wanted).unzip();
+    let both = timeline.as_ref().zip(subject.as_ref());
+    let mistakes = Vec::from_iter(both.and_then(|(all, own)| replicas::mistake(all, own)));
     let story = timeline.and_then(|timeline| story(evidence, timeline, subject, chain.as_ref()));
-    clue.into_iter().chain(story.map(Story::into_finding)).collect()
+    let story = story.map(|story| Finding { mistakes, ..story.into_finding() });
+    clue.into_iter().chain(story).collect()
 }
 
 fn told_by_test(told: &ToldStory) -> Finding {

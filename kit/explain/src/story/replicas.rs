@@ -2,13 +2,34 @@
 
 use super::subject::Subject;
 use super::timeline::{Operation, Timeline};
-use super::{Row, operations};
+use super::{Row, operations, surroundings};
 use crate::sentence;
 use course::SortedMap;
-use trace::{EventKind, ShardFact};
+use trace::{Event, EventKind, ShardFact};
 
 pub(super) fn disagreements<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
     on_shard(timeline, subject).into_iter().chain(on_key(timeline, subject)).collect()
+}
+
+/// Returns the mistake to check first if two servers of a group have applied a write in different
+/// configurations, and one of them has got a snapshot.
+pub(super) fn mistake(timeline: &Timeline<'_>, subject: &Subject<'_>) -> Option<&'static str> {
+    let writer = |event: &Event| match event.what {
+        EventKind::Sharded { server, did: ShardFact::Wrote { configuration, .. } } => {
+            Some((server.server, configuration))
+        }
+        _ => None,
+    };
+    let [first, second] = subject.reports[..] else { return None };
+    let (one, ones_configuration) = writer(first)?;
+    let (other, others_configuration) = writer(second)?;
+    let are_replicas = one != other && timeline.group_of(one) == timeline.group_of(other);
+    let has_snapshot = timeline.events.iter().any(|event| {
+        [Some(one), Some(other)].contains(&event.what.server())
+            && surroundings::snapshot(timeline, event).is_some()
+    });
+    let disagree = are_replicas && ones_configuration != others_configuration;
+    (disagree && has_snapshot).then_some("shard-state-not-in-snapshot")
 }
 
 /// Finds the first server that gives up the shard with other values than a peer has.

@@ -208,7 +208,9 @@ impl Traffic {
     }
 
     pub(super) fn line(&self, usual: Usual) -> Option<String> {
-        self.reported(usual)?.1.line()
+        let (_, flow) = self.reported(usual)?;
+        let (site, uses) = flow.busiest_line()?;
+        uses.line(site)
     }
 
     pub(super) fn describe(&self, usual: Usual) -> String {
@@ -223,7 +225,8 @@ impl Traffic {
         if let Some(((.., rpc), flow)) = self.reported(usual) {
             let (from, to) = &flow.names;
             let calls = with_commas(flow.calls);
-            let line = flow.line().map(|line| format!(" at {line}")).unwrap_or_default();
+            let line = flow.busiest_line().and_then(|(site, uses)| uses.describe(site));
+            let line = line.map(|line| format!(" at {line}")).unwrap_or_default();
             text += &format!(" {from} sent {calls} {rpc} to {to}{line}.");
         }
         text

@@ -232,7 +232,9 @@ impl Failure<'_> {
         }
         Evidence { run: self.run, explanation, form }.add_to(&mut conclusion);
         if own_protocol::may_explain(&self.run.failure_cause()) {
-            conclusion.add(Need::Deciding, &form.labelled("note", own_protocol::IN_REPORT));
+            // A small screen needs the deciding evidence even more.
+            let row = form.labelled("note", own_protocol::IN_REPORT).text();
+            conclusion.add_section([(Need::Deciding, usize::MAX, row)]);
         }
         conclusion
     }

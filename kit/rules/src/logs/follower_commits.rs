@@ -96,7 +96,7 @@ impl FollowerCommits {
         let receipts = self.terms.get(&term).copied();
         let TermReceipts { commit, matched, at: since } = receipts.unwrap_or_default();
         let mut what = format!(
-            "{by} applied entry {index} at {at}, before it could know that this entry is committed"
+            "{by} applied entry {index} at {at}, but the facts show no message that allows this"
         );
         if receipts.is_some() {
             what += &format!(

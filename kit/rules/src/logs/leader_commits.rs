@@ -248,13 +248,9 @@ impl LeaderCommits {
         let (term, counted) = (self.term(by)?, self.counted);
         let members = self.configurations.last()?;
         let mut what = format!("{by}, leader of term {term}, {did} {commit} at {at}, but ");
-        let rule = if self.held_back >= commit {
-            what += "no majority had confirmed an entry of its own term to it. It had waited to \
-                     commit the earlier entries";
-            Rule::CommitsMajority
-        } else if counted >= commit {
+        let rule = if counted.max(self.held_back) >= commit {
             what += "no majority had confirmed an entry of its own term to it";
-            Rule::CommitsOwnTerm
+            if self.held_back >= commit { Rule::CommitsMajority } else { Rule::CommitsOwnTerm }
         } else {
             let whom = members_suffix(members, self.matches.len());
             let _ = write!(what, "a majority{whom} had confirmed entries only up to {counted}");

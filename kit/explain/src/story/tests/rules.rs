@@ -200,3 +200,26 @@ fn a_client_is_silent_only_since_the_gap_in_the_events() {
     let rows = texts(&trace, Cause::new(CauseKind::Check, CauseId::ClerkAnswered, ""));
     assert_shows(&rows, &["has sent nothing since 3.000 s"]);
 }
+
+#[test]
+fn replicas_that_disagree_after_a_snapshot_suggest_the_snapshot() {
+    let mistakes = |between: &str, writer: &str| {
+        let mut trace = annotated(&format!(
+            "groups C:1 100:2 101:1\n100.0 wrote c4\n{between}\n{writer} wrote c3\n!! they differ"
+        ));
+        let events = &mut trace.trace.events;
+        let writes = events.iter().filter(|it| matches!(it.what, EventKind::Sharded { .. }));
+        let evidence = writes.map(|event| event.number).collect();
+        let failure = events.last_mut().expect("the failure");
+        failure.what = EventKind::Violated { text: String::new(), evidence, index: None };
+        let cause = Some(Cause::new(CauseKind::BrokenRule, CauseId::WriteAcceptedOnce, ""));
+        let run = Run { verdict: RunVerdict::Fail, cause, ..Run::default() };
+        let evidence =
+            Evidence { run: &run, trace: Some(&trace), folder: None, sources: "".as_ref() };
+        find(&evidence).pop().expect("a story").mistakes
+    };
+    let snapshot = "100.0 -> 100.1 InstallSnapshot t1 last 7(t1) installed";
+    assert_eq!(mistakes(snapshot, "100.1"), ["shard-state-not-in-snapshot"]);
+    assert!(mistakes("-- wait", "100.1").is_empty());
+    assert!(mistakes(snapshot, "101.0").is_empty());
+}

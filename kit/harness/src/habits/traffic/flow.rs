@@ -96,10 +96,9 @@ impl Flow {
             .then(|| format!(" The usual gap between its heartbeats was {gap} ms."))
     }
 
-    /// The student's line that has made most of the calls.
-    pub(super) fn line(&self) -> Option<String> {
-        let (site, uses) = self.calls_by_line.iter().max_by_key(|(_, uses)| uses.count)?;
-        uses.line(site)
+    /// The line that has made most of the calls.
+    pub(super) fn busiest_line(&self) -> Option<(&Site, &Uses)> {
+        self.calls_by_line.iter().max_by_key(|(_, uses)| uses.count)
     }
 
     /// What most of the calls have in common. Refusals have many causes, which the clues list.

@@ -283,9 +283,15 @@ impl Evidence<'_> {
         let Some((line, at)) = failed_at.and_then(|at| Some((at.your_line.as_ref()?, at))) else {
             return;
         };
+        // An invariant on shards has the line that has recorded the fact, which may be correct.
+        let on_shards = CauseId::NextConfiguration..=CauseId::ShardDeletedLast;
+        let is_on_shards = CauseId::from_id(&cause.id).is_some_and(|id| on_shards.contains(&id));
         let row = match cause.is_panic() {
             true if cause.place.as_ref() == Some(line) => self.form.labelled("thread", &at.thread),
             true => self.form.labelled("code", &format!("{} was last at {line}", at.thread)),
+            false if is_on_shards => {
+                self.form.labelled("code", &format!("the fact was recorded at {line}"))
+            }
             false => self.form.labelled("code", &format!("your code was last at {line}")),
         };
         conclusion.add(Need::Deciding, &row);

@@ -2,6 +2,7 @@
 //! which belong to the grader's machine, and without the events, which list a test's steps.
 
 use super::lines::Form;
+use super::own_protocol::IN_REPORT;
 use super::{Explanation, Failure};
 use explain::Kind;
 
@@ -22,6 +23,8 @@ impl Failure<'_> {
             }
         }
         let report = self.conclusion(&explanation, Form { width: WIDTH, is_screen: false }).whole();
-        report.split_inclusive('\n').take(MAX_LINES).collect()
+        let lines = report.split_inclusive('\n').enumerate();
+        let kept = lines.filter(|(at, line)| *at < MAX_LINES || line.contains(IN_REPORT));
+        kept.map(|(_, line)| line).collect()
     }
 }

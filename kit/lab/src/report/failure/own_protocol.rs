@@ -7,9 +7,10 @@ use explain::Language;
 /// This fits into one row of 80 columns.
 pub const IN_REPORT: &str = "designed your own protocol? See docs/what-the-tests-promise.md#facts";
 
-/// Whether the failure is a violation of an invariant on messages.
+/// Whether the failure is a violation of an invariant on messages. A fact that does not fit its
+/// message is wrong in any protocol.
 pub fn may_explain(cause: &Cause) -> bool {
-    let on_messages = CauseId::OneVotePerTerm..=CauseId::FactsFitMessage;
+    let on_messages = CauseId::OneVotePerTerm..=CauseId::SnapshotMovesForward;
     CauseId::from_id(&cause.id).is_some_and(|id| on_messages.contains(&id))
 }
 

@@ -132,7 +132,7 @@ fn a_line_of_code_is_shown_whole_or_not_at_all() {
         let lines = text.matches("lib.rs:43").count();
         assert_eq!(text.matches("word").count(), 20 * lines, "{text}");
         assert_eq!(text.matches("1234567890123456789").count(), lines, "{text}");
-        assert!(lines > 0 || height < 13, "{text}");
+        assert!(lines > 0 || height < 12, "{text}");
     }
 }
 
@@ -144,8 +144,7 @@ fn a_story_keeps_its_most_important_rows_on_the_screen_in_their_order() {
         let label = text.clone();
         story.details.push(explain::Detail { label, text, place: None, rank, event: None });
     }
-    let shown = labels(&with_findings(vec![story], 8));
-    assert_eq!(shown, "what, expected, story, 1, 2, 0, code, note");
+    assert_eq!(labels(&with_findings(vec![story], 7)), "what, expected, story, 1, 2, 0, code");
 }
 
 #[test]
@@ -167,10 +166,11 @@ fn an_open_call_is_named_only_if_the_test_has_waited_for_one() {
 #[test]
 fn only_an_invariant_on_messages_points_to_the_page_on_other_protocols() {
     let row = format!("\n  note     {}\n", own_protocol::IN_REPORT);
-    let mut run = failed("S0 leads", "", appliers(40));
+    let mut run = failed("S0 leads", "", appliers(99));
     for (id, has_row) in [
         (CauseId::ElectedByMajority, true),
         (CauseId::SnapshotMovesForward, true),
+        (CauseId::FactsFitMessage, false),
         (CauseId::ElectionSafety, false),
         (CauseId::OneShardWriter, false),
     ] {
