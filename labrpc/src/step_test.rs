@@ -22,7 +22,7 @@ impl Case {
     pub fn shown_by(self, scenario: &str, part: &str) -> Case {
         let scenario = format!(
             "\nscenario: make picture TEST={scenario} SEED=0\n\
-             when:     Once {part} passes, repeat this mistake and run that command to see the harm."
+             when:     Once {part} passes, repeat the mistake and run this to see the harm."
         );
         Case { scenario, ..self }
     }

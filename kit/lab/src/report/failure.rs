@@ -231,16 +231,14 @@ impl Failure<'_> {
             conclusion.add(Need::Deciding, &lines);
         }
         Evidence { run: self.run, explanation, form }.add_to(&mut conclusion);
-        if own_protocol::may_explain(&self.run.failure_cause()) {
-            // A small screen needs the deciding evidence even more.
-            let row = form.labelled("note", own_protocol::IN_REPORT).text();
-            conclusion.add_section([(Need::Deciding, usize::MAX, row)]);
-        }
         conclusion
     }
 
-    /// Adds the commands to try next.
+    /// Adds the page to read, and the commands to try next.
     fn add_commands(&self, conclusion: &mut Conclusion, form: Form) {
+        // A small screen needs the deciding evidence even more than this row.
+        let page = own_protocol::row(&self.run.failure_cause(), form);
+        conclusion.add_section(page.map(|row| (Need::Deciding, usize::MAX, row)));
         // In the staff's clone, they would run the reference instead of the student's code.
         if is_appeal() {
             return;

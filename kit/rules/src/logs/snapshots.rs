@@ -6,9 +6,9 @@
 //! the server's own service took it, in any incarnation. A leader's snapshot is recorded before the
 //! handler starts.
 //!
-//! A Raft may hide any number of entries, such as no-ops, and then tells its service smaller numbers
-//! than its messages have. So a snapshot also has a source if some service took it, and a leader
-//! sent one that ends later. The harness compares the snapshot's contents with the applied commands.
+//! A Raft may hide any number of entries, such as no-ops, and then tells its service smaller
+//! numbers than its messages have. So a snapshot also has a source if some service took it, and a
+//! leader sent one that ends later. The harness compares its contents with the applied commands.
 
 use crate::liveness::Actor;
 use crate::rule::{EventStamp, Rule, Violation};

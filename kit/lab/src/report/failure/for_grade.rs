@@ -2,8 +2,7 @@
 //! which belong to the grader's machine, and without the events, which list a test's steps.
 
 use super::lines::Form;
-use super::own_protocol::IN_REPORT;
-use super::{Explanation, Failure};
+use super::{Explanation, Failure, own_protocol};
 use explain::Kind;
 
 /// No line is wrapped, so that the grader finds each seed and path in one piece.
@@ -22,9 +21,10 @@ impl Failure<'_> {
                 finding.details.clear();
             }
         }
-        let report = self.conclusion(&explanation, Form { width: WIDTH, is_screen: false }).whole();
-        let lines = report.split_inclusive('\n').enumerate();
-        let kept = lines.filter(|(at, line)| *at < MAX_LINES || line.contains(IN_REPORT));
-        kept.map(|(_, line)| line).collect()
+        let form = Form { width: WIDTH, is_screen: false };
+        let whole = self.conclusion(&explanation, form).whole();
+        let mut report: String = whole.split_inclusive('\n').take(MAX_LINES).collect();
+        report.extend(own_protocol::row(&self.run.failure_cause(), form));
+        report
     }
 }

@@ -120,7 +120,7 @@ fn a_screen_has_the_observation_the_expectation_the_evidence_and_the_lines_in_th
     let clue = Finding::new(Kind::Clue, "clue", sentence!("verbatim", text = "1 of 3 had it"));
     let text = with_findings(vec![wrong_step("on_reply"), clue], 25);
     assert!(text.starts_with("  what     S0 voted twice\n  expected one vote a term (5.2)\n"));
-    assert_eq!(labels(&text), "what, expected, wrong, handling, changed, look at, note");
+    assert_eq!(labels(&text), "what, expected, wrong, handling, changed, look at");
     assert_eq!(text.matches("guess").count(), 1, "{text}");
 }
 
