@@ -195,7 +195,11 @@ fn threads_that_hold_a_lock_during_a_call_stay_beside_a_long_story() {
     run.cause = Some(Cause { suspects, ..cause });
     let text = sentence!("verbatim", text = "a row");
     let mut story = Finding::new(Kind::Story, "story", text.clone());
-    (0..16).for_each(|_| story.add_detail(text.clone(), text.clone(), None));
+    for rank in 0..16 {
+        let label = text.clone();
+        let row = explain::Detail { label, text: text.clone(), place: None, rank, event: None };
+        story.details.push(row);
+    }
     let clue = Finding { servers: vec!["102.0".into()], ..Finding::new(Kind::Clue, "clue", text) };
     let explanation =
         Explanation { findings: vec![clue, story], scene: None, is_interrupted: false };
