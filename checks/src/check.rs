@@ -24,6 +24,7 @@ mod packages;
 mod platforms;
 mod processes;
 pub mod programs;
+mod published_rafts;
 mod quiet;
 mod real_files;
 mod records;

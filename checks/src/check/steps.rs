@@ -5,7 +5,7 @@ use super::{
     answers, failure_path, learner_loop, learners, systems, test_programs, upgrades, valgrind,
 };
 use super::{compatibility, editions, grading, hunts, layouts, originals, packages, platforms};
-use super::{own_threads, second_look};
+use super::{own_threads, published_rafts, second_look};
 use super::{quiet, records, reference, samples, screens, sources, stand_ins, stored_reports};
 use crate::check_course::tree_names;
 use crate::cli::{Arguments, Command};
@@ -117,6 +117,8 @@ pub const STEPS: &[Step] = &[
     sweep("second-look", Handout, second_look::spare_learner).each(experiments::all_learners),
     sweep("keep", Handout, failure_path::follow_in_learners_tree).each(|_| words("learner")),
     sweep("stored-runs", Copied, compatibility::replay_on_moved_sources).each(|_| words("moved")),
+    sweep("published-rafts", Copied, published_rafts::check_library)
+        .each(|_| words("raft-rs raftbare")),
     sweep("edition-grading", Grading, editions::check_grading).each(|_| words("optimized")),
     sweep("upgrade", Handout, upgrades::upgrade_handouts).each(upgrades::all_releases),
     sweep("tree-layouts", Handout, tree_layouts::check_all_layouts),
