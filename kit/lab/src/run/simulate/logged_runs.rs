@@ -223,7 +223,7 @@ impl Runner<'_> {
         let Some(mut again) = self.simulate_unless_stopped(selected, alone, result)? else {
             return Ok(());
         };
-        if result.is_over_budget() && is_at_limit(&again.result) {
+        if is_cut_short(result, &again.result) {
             let text = "the log has only the beginning of this run, because it is too long";
             result.notes.push(Note::new(NoteId::FilesNotSaved, text));
         } else if let Some(difference) = describe_difference(result, &again.result)
@@ -286,4 +286,24 @@ pub fn is_at_limit(run: &Run) -> bool {
     matches!(run.verdict, RunVerdict::Timeout | RunVerdict::Kit)
         || cause.is(CauseId::TimeLimit)
         || cause.is(CauseId::MemoryLimit)
+}
+
+/// Whether the run with a log has stopped at a limit before it could repeat the first run. A run
+/// that has used up its real time has no hash, so it cannot show that the two runs differ.
+fn is_cut_short(first: &Run, logged: &Run) -> bool {
+    let has_hash = |run: &Run| run.simulated.as_ref().is_some_and(|it| it.hash.is_some());
+    let is_out_of_time = logged.verdict == RunVerdict::Timeout && !has_hash(logged);
+    first.is_over_budget() && is_at_limit(logged) || has_hash(first) && is_out_of_time
+}
+
+#[test]
+fn a_logged_run_that_runs_out_of_real_time_is_not_said_to_differ() {
+    let run = |verdict, hash| {
+        let simulated = Some(course::Simulated { hash, ..course::Simulated::default() });
+        Run { verdict, simulated, ..Run::default() }
+    };
+    let first = run(RunVerdict::Fail, Some(1));
+    assert!(is_cut_short(&first, &run(RunVerdict::Timeout, None)));
+    assert!(!is_cut_short(&first, &run(RunVerdict::Timeout, Some(2))));
+    assert!(!is_cut_short(&first, &run(RunVerdict::Pass, Some(2))));
 }
