@@ -239,6 +239,7 @@ impl Evidence<'_> {
         }
         let cause = self.run.failure_cause();
         let is_slow = cause.is(CauseId::TimeLimit) || cause.is(CauseId::OperationSpeed);
+        let is_of_service = CauseId::from_id(&cause.id).is_some_and(CauseId::is_of_service);
         let notes = self.explanation.findings.iter().filter(|it| it.kind == Kind::Note);
         for note in notes {
             let text = findings::seen(note, language);
@@ -248,6 +249,8 @@ impl Evidence<'_> {
                 _ if own == Some(NoteId::MissingFacts) => Need::Never,
                 // Such a note is about costs, which do not explain a wrong story.
                 _ if own == Some(NoteId::Other) && self.has_story() && !is_slow => Need::Never,
+                // The costs of Raft's saves do not explain why a service is wrong or stuck.
+                _ if own == Some(NoteId::HighCpu) && is_of_service && !is_slow => Need::Never,
                 "steps-follow" => Need::Never,
                 // The rows of a race show the transition that matters.
                 "other-departure" if self.has_race() => continue,

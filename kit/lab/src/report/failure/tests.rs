@@ -208,3 +208,14 @@ fn threads_that_hold_a_lock_during_a_call_stay_beside_a_long_story() {
     let screen = conclusion.fitted(Screen { width: 80, height: 14 });
     assert_eq!(screen.matches("and holds the Mutex").count(), 2, "{screen}");
 }
+
+#[test]
+fn slow_saves_are_on_the_screen_of_a_service_only_if_it_is_too_slow() {
+    let mut run = failed("it waits", "", Vec::new());
+    run.notes = vec![Note::new(NoteId::HighCpu, "slow saves")];
+    for (id, is_shown) in [(CauseId::OperationSpeed, true), (CauseId::ClerkAnswered, false)] {
+        run.cause = Some(Cause::new(CauseKind::Check, id, ""));
+        let text = on_screen(&run, Screen::new(80, Some(30)));
+        assert_eq!(text.contains("slow saves"), is_shown, "{text}");
+    }
+}
