@@ -7,7 +7,7 @@ use crate::problem::Problem;
 use crate::zoo::run::tree_with_assertions;
 use checks::reports::excerpt::{begins_entry, has_label};
 use checks::reports::{self, REWRITE, StoredReport};
-use checks::tree::{read_text, replace_file, root, sources};
+use checks::tree::{about, read_text, replace_file, root, sources};
 use course::{Course, Edition};
 use handout::solutions::Sources;
 use handout::tree::Tree;
@@ -15,6 +15,7 @@ use staff::work_tree::{WorkTree, remove};
 use staff::zoo::firing;
 use staff::zoo::patch::{Kind, Patch, Zoo};
 use staff::zoo::plant::Planter;
+use std::fs;
 
 /// With these settings, the output depends neither on the cores nor on the user's environment.
 const SETTINGS: [&str; 4] = ["JOBS=1", "LC_ALL=C", "NO_COLOR=1", "RUST_BACKTRACE=0"];
@@ -110,10 +111,19 @@ fn plant_in_clone(name: &str, bug: Option<&str>) -> Result<WorkTree, Problem> {
     Ok(work_tree)
 }
 
+/// The runner prints nothing about a second look that it has taken before on the same code.
+fn forget_second_looks(work_tree: &WorkTree) -> Result<(), String> {
+    let files = fs::read_dir(work_tree.build.join("debug")).into_iter().flatten().flatten();
+    let mut looks =
+        files.filter(|file| file.file_name().to_string_lossy().starts_with("second-look-"));
+    looks.try_for_each(|look| fs::remove_file(look.path()).map_err(about(&look.path())))
+}
+
 fn run(report: &StoredReport, work_tree: &WorkTree) -> Result<String, String> {
     // The runner's advice depends on the earlier runs that it remembers.
     remove(&work_tree.build.join("lab"))?;
     remove(&work_tree.build.join("editions"))?;
+    forget_second_looks(work_tree)?;
     let edition = report.edition.as_ref().map(|name| format!("EDITION={name}"));
     let screen = [format!("COLUMNS={}", report.columns), format!("LINES={}", report.rows)];
     let mut arguments: Vec<&str> = report.arguments.split_whitespace().chain(SETTINGS).collect();
