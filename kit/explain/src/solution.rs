@@ -1,5 +1,8 @@
 //! Finds lines in the sources of a solution. A run shows only where a step took its lock. What the
 //! step did below that line is read from the text, without types, so each result is a guess.
+//!
+//! The kit cannot observe assignments through the lock's guard. That guard must stay the type of
+//! `lock_api`, because programs that use `parking_lot` may name it.
 
 use crate::Place;
 use names::Names;

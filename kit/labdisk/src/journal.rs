@@ -9,6 +9,9 @@
 //! The file is replaced if most of its bytes are out of date, or if a crash truncated its last
 //! record. The new file contains only the current save. It gets the old file's name once it is on
 //! the disk.
+//!
+//! A database would not fit here. It must know which entries have changed, and `save` receives
+//! only the whole state.
 
 use crate::Saved;
 use crate::directory::{Directory, File};

@@ -1,4 +1,5 @@
-//! The commands that finish a part, and their order.
+//! The commands that finish a part, and their order. The order follows from the costs in the
+//! course's table, so it never depends on what has been built.
 
 use super::estimate::{Cost, cost_of};
 use crate::arguments::{StressArguments, TestArguments};
