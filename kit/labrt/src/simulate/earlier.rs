@@ -2,7 +2,7 @@
 //!
 //! In 2026.2b, all seeds run in the caller's process and share its statics. In 2026.3, each seed
 //! has a copy of the process, unless the closure owns something. Nothing at the call shows which
-//! meaning a program expects, so this function provides both. docs/api.md lists the exceptions.
+//! meaning a program expects, so this function provides both. CHANGELOG.md lists the exceptions.
 
 use super::Simulation;
 use super::runner::{RunOutput, SeedRunner};
