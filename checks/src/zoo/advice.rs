@@ -1,5 +1,9 @@
 //! `checks zoo advice`: measures how many bugs `make test` reports with its second look, and checks
 //! that the correct variations get no advice.
+//!
+//! The size of the look was chosen on the bugs with even numbers. Together with the step tests and
+//! one seed beyond the course, 20 scenarios found as many of Raft's bugs as 100 did. The services'
+//! bugs often needed over 100 scenarios, which their optimized build can afford.
 
 use super::correct::{departs_from_a_step, tested};
 use super::run::{Specimen, ZooRunner};

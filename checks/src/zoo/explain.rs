@@ -1,6 +1,9 @@
 //! `checks zoo explain`: measures how well a report explains each planted bug, and writes
-//! docs/zoo/explanations.md. One failed run of each bug is kept ([`corpus`]), so the explanations
-//! can be scored again ([`score`]) without building any bug.
+//! staff/zoo/results/explanations.md. One failed run of each bug is kept ([`corpus`]), so the
+//! explanations can be scored again ([`score`]) without building any bug.
+//!
+//! For each sharded bug, the command also checks the report against the run's events ([`owners`]),
+//! and fails if they differ.
 
 mod corpus;
 mod guilt;
@@ -12,6 +15,7 @@ mod score;
 pub use corpus::{RUN_FOLDER, SOURCES_FOLDER};
 pub use score::explanation_of;
 
+use super::page::in_results;
 use super::record::write_atomically;
 use super::run::{Specimen, ZooRunner, kept};
 use crate::cli::Arguments;
@@ -23,7 +27,7 @@ use score::Score;
 use staff::zoo::patch::Kind;
 use std::path::Path;
 
-const PAGE: &str = "docs/zoo/explanations.md";
+const PAGE: &str = "explanations.md";
 
 /// Scores the selected bugs. If they are all bugs of the zoo, the page is written.
 pub fn explain(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
@@ -46,7 +50,7 @@ pub fn explain(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Prob
     Problem::of(&compared.false_sentences)?;
     if is_of_zoo && arguments.names.is_empty() {
         let text = page::page(&rows);
-        let path = course::edition().own(PAGE);
+        let path = in_results(PAGE);
         write_atomically(&root().join(&path), text.as_bytes()).map_err(about(&path))?;
         println!("wrote {}", path.display());
     }

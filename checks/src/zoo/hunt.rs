@@ -1,10 +1,11 @@
 //! `checks zoo hunt`: measures how much CPU time the hunt alone needs to find each planted bug, and
-//! writes docs/zoo/hunt.md. Each bug is planted on its own bases, whose leaders send at once, and
-//! on a leader that sends only with its heartbeat.
+//! writes staff/zoo/results/hunt.md. Each bug is planted on its own bases, whose leaders send at
+//! once, and on a leader that sends only with its heartbeat.
 
 mod page;
 
 use super::bugs::TreeUnderTest;
+use super::page::in_results;
 use super::plan::{has_hunt, next_hunt};
 use super::record::{Record, write_atomically};
 use super::run::{Specimen, ZooRunner, kept};
@@ -17,7 +18,7 @@ use staff::zoo::patch::{Kind, Patch};
 /// The correct variation whose leader sends only with its heartbeat.
 const SLOW_BASE: &str = "heartbeats-only";
 
-const PAGE: &str = "docs/zoo/hunt.md";
+const PAGE: &str = "hunt.md";
 
 /// Hunts the selected bugs. If they are all bugs, the page is written.
 pub fn hunt(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
@@ -28,7 +29,7 @@ pub fn hunt(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem
     if arguments.names.is_empty() {
         let bugs = runner.zoo.of(Kind::Bug).filter(|bug| has_hunt(&bug.lab));
         let text = page::page(runner.course, &rows, bugs);
-        let path = course::edition().own(PAGE);
+        let path = in_results(PAGE);
         write_atomically(&root().join(&path), text.as_bytes()).map_err(about(&path))?;
         println!("wrote {}", path.display());
     }

@@ -1,5 +1,5 @@
-//! Writes the page of each lab in docs/zoo, and checks that the tests found the bugs that they
-//! should find. The same records always give the same page.
+//! Writes the page of each lab in staff/zoo/results, and checks that the tests found the bugs that
+//! they should find. The same records always give the same page.
 
 mod summary;
 
@@ -9,7 +9,13 @@ use crate::problem::Problem;
 use course::{Course, RELEASE};
 use staff::zoo::patch::Patch;
 use std::fmt::Write;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+
+/// The folder of the generated pages. Each edition has its own.
+const RESULTS_FOLDER: &str = "staff/zoo/results";
+
+/// The page that explains the columns, for all editions.
+const LEGEND: &str = "staff/zoo/README.md";
 
 /// The page lists this many of the bugs that were hardest to find.
 const HARDEST_LISTED: usize = 5;
@@ -177,7 +183,7 @@ pub fn verdict(rows: &[Row]) -> Result<String, Problem> {
 
 /// Returns the page of a lab. All rows must belong to that lab.
 pub fn page(course: &Course, lab: &str, rows: &[Row]) -> String {
-    let mut page = heading_of_page(&format!("Lab {lab}"), "zoo", "read-a-page");
+    let mut page = heading_of_page(&format!("Lab {lab}"), "zoo", "a-labs-tables");
     summary::add(&mut page, lab, rows);
     add_survivors(&mut page, rows);
     add_only_hunted(&mut page, rows);
@@ -197,12 +203,18 @@ pub fn page(course: &Course, lab: &str, rows: &[Row]) -> String {
 }
 
 /// Returns the first lines of a page that a target of make writes. `section` is the place in
-/// docs/zoo.md that explains the page.
+/// [`LEGEND`] that explains the page.
 pub fn heading_of_page(title: &str, target: &str, section: &str) -> String {
+    let legend = link_to_legend(&course::edition().own(RESULTS_FOLDER));
     format!(
         "# {title}\n\nThis page describes version {RELEASE} of the kit, and is not handed out. \
-         `make {target}` writes it;\n[The zoo](../zoo.md#{section}) says how to read it.\n"
+         `make {target}` writes it;\n[The zoo's README]({legend}#{section}) says how to read it.\n"
     )
+}
+
+/// Returns the path of [`LEGEND`], as seen from a folder of the tree.
+fn link_to_legend(folder: &Path) -> String {
+    "../".repeat(folder.components().count()) + LEGEND
 }
 
 fn add_survivors(page: &mut String, rows: &[Row]) {
@@ -293,8 +305,14 @@ fn add_detections(page: &mut String, rows: &[&Row]) {
     }
 }
 
+/// Returns the path of a lab's page.
 pub fn path(lab: &str) -> PathBuf {
-    course::edition().own(format!("docs/zoo/lab-{lab}.md"))
+    in_results(&format!("lab-{lab}.md"))
+}
+
+/// Returns the path of a file among this edition's generated pages.
+pub fn in_results(name: &str) -> PathBuf {
+    course::edition().own(RESULTS_FOLDER).join(name)
 }
 
 /// Reads the columns *by* and *first* of a bug from a page: a test that fails, and its seed.

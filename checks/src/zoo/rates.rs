@@ -1,5 +1,14 @@
 //! `checks zoo rates`: counts the hunt's failures per CPU minute, in this tree and in an earlier
 //! release. Both get the same solution with the same bug, so only the kit differs.
+//!
+//! The time to the first failure depends on one lucky seed, so the command counts all failures.
+//! Each hunt begins at seed 0, and ends with the batch of seeds that reaches [`ENOUGH_FAILURES`] or
+//! [`MAX_CPU_SECONDS`]. Without `NAMES=`, the command measures the bugs in [`RAREST`], in about an
+//! hour of CPU time. It keeps its results.
+//!
+//! For each bug, it prints both rates, the numbers of failures behind them, and their ratio. A rate
+//! from ten failures has an error of about a third, so a single ratio near 1 means little. The
+//! hunt's generator is tuned on most of these bugs, so other bugs may gain less.
 
 use super::bugs::fingerprint;
 use super::hunt::is_hunted;
@@ -17,7 +26,7 @@ use staff::zoo::plant::Planter;
 use std::ops::Range;
 use std::process::Command;
 
-/// The commit of the earlier release.
+/// The commit of the earlier release, 2026.6.
 const RELEASE: &str = "e1ff83c";
 
 /// The bugs that this release finds least often, without those that it never finds.

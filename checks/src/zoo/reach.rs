@@ -1,5 +1,14 @@
 //! `checks zoo reach`: counts, for each kind of message, the hunt's scenarios in which one is sent
 //! before an event and arrives after it. The reference solution plays them.
+//!
+//! The events are a new term, a second leadership, a restart and a snapshot, each at the call's
+//! sender or receiver. A change of the members or the groups is an event too, whichever server
+//! makes it.
+//!
+//! Each cell has two counts. The first is for scenarios of independent *moves*, each of which is a
+//! few actions that belong together. The second is for *crossings*, which hold a message on purpose
+//! during such events. Both kinds hardly ever reach a request that is granted after its sender has
+//! begun a new term.
 
 mod crossings;
 

@@ -1,5 +1,15 @@
 //! `checks zoo several`: measures the wrong step on Rafts that are unlike the reference, and have
-//! harmless habits and several bugs at once. docs/zoo.md describes the method.
+//! harmless habits and several bugs at once. docs/zoo.md has the results.
+//!
+//! To score a report, the command must know which of the bugs caused the failure:
+//!
+//! 1. A bug is the cause if it has fired, and if the same test fails in the same way with only this
+//!    bug on.
+//! 2. If no bug fails the test alone, several act together. The command then turns them off one at
+//!    a time. The cause is the first bug without which this failure disappears.
+//!
+//! The transition in the report is right if that bug fired during it. It is also right if that bug
+//! was the last switch to fire on the same server before it.
 
 mod student;
 

@@ -40,7 +40,7 @@ fn in_a_clone(bench: &Bench) {
 }
 
 fn add_a_bug(bench: &Bench, clone: &Shell) {
-    let commands = bench.pages.section("docs/zoo.md", "Add a bug");
+    let commands = bench.pages.section("staff/zoo/README.md", "Add a bug");
     let (apply_base, make_patch) = commands.split_at(1);
     clone.append(ELECTION, "// other work");
     let before = clone.read(ELECTION);

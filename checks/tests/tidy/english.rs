@@ -52,7 +52,7 @@ fn sentences_are_plain() {
 /// not checked.
 fn prose(source: &Source) -> Option<Source> {
     let path = source.path.to_str()?;
-    let is_generated = path.starts_with("docs/zoo/");
+    let is_generated = path.contains("staff/zoo/results/");
     if source.is("md") && !path.starts_with("docs/zh") && !is_generated {
         return Some(Source::new(path, &source.text));
     }

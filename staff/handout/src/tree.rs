@@ -20,7 +20,7 @@ use upgrade::Vendor;
 
 /// The paths that are not handed out. Marked code, the kit's own tests and hidden files are
 /// left out as well.
-const LEFT_OUT: [&str; 20] = [
+const LEFT_OUT: [&str; 19] = [
     "CHANGELOG.md",
     "CONTRIBUTING.md",
     "checks",
@@ -32,7 +32,6 @@ const LEFT_OUT: [&str; 20] = [
     "docs/for-staff.md",
     "docs/grading.md",
     "docs/performance.md",
-    "docs/zoo",
     "docs/zoo.md",
     "editions",
     "fuzz",

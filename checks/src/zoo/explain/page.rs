@@ -1,4 +1,4 @@
-//! Writes the scores of the explanations, for a terminal and as docs/zoo/explanations.md.
+//! Writes the scores of the explanations, for a terminal and as a page in staff/zoo/results.
 
 use super::score::{Causes, Score, StepScore};
 use crate::zoo::page::heading_of_page;
@@ -90,7 +90,7 @@ fn table<T: Copy>(
 }
 
 pub fn page(rows: &[Row]) -> String {
-    let mut text = heading_of_page("The explanations", "zoo-explain", "measure-the-explanations");
+    let mut text = heading_of_page("The explanations", "zoo-explain", "the-table-of-explanations");
     text += "\nThe solution's own assertions were on, as in a guided workspace.\n";
     text += &format!("\n## In short\n\n{}", summary(rows));
 

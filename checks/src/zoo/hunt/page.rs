@@ -63,7 +63,7 @@ fn share<'r>(rows: impl Iterator<Item = &'r Row<'r>> + Clone) -> String {
 
 /// Returns the page. The rows are sorted by lab. `bugs` includes those that were not hunted.
 pub fn page<'p>(course: &Course, rows: &[Row], bugs: impl Iterator<Item = &'p Patch>) -> String {
-    let mut page = heading_of_page("The hunt", "zoo-hunt", "measure-the-hunt");
+    let mut page = heading_of_page("The hunt", "zoo-hunt", "the-hunts-table");
     page += "\n## In short\n\n";
     page += "The hunt finds this many of the bugs that break safety or progress:\n\n";
     page += "| lab | budget | eager leaders | heartbeats only |\n|---|---:|---:|---:|\n";

@@ -134,10 +134,50 @@ fn a_row_says_who_found_the_bug() {
 
 #[test]
 fn each_page_states_the_version_that_it_describes() {
-    let folder = checks::tree::root().join("docs/zoo");
+    let folder = checks::tree::root().join(RESULTS_FOLDER);
     for entry in std::fs::read_dir(folder).expect("the folder exists") {
         let file = entry.expect("readable").path();
         let text = std::fs::read_to_string(&file).expect("readable");
         assert!(text.contains("\nThis page describes version 20"), "{}", file.display());
     }
+}
+
+#[test]
+fn the_pages_of_each_edition_link_to_the_one_legend() {
+    let link = |edition: &str| link_to_legend(&Path::new(edition).join(RESULTS_FOLDER));
+    assert_eq!(link(""), "../../../staff/zoo/README.md");
+    assert_eq!(link("editions/2026"), "../../../../../staff/zoo/README.md");
+}
+
+#[test]
+fn the_manual_has_the_figures_of_the_generated_pages() {
+    let root = checks::tree::root();
+    let manual = std::fs::read_to_string(root.join("docs/zoo.md")).expect("readable");
+    for entry in std::fs::read_dir(root.join(RESULTS_FOLDER)).expect("the folder exists") {
+        let file = entry.expect("readable").path();
+        let text = std::fs::read_to_string(&file).expect("readable");
+        let name = file.file_stem().expect("the file has a name").to_string_lossy();
+        let rows = rows_for_manual(&name, &text);
+        assert!(!rows.is_empty(), "{} has no summary", file.display());
+        for row in rows {
+            let is_there = manual.lines().any(|line| line.starts_with(&row));
+            assert!(is_there, "docs/zoo.md lacks `{row}`: copy it from {}", file.display());
+        }
+    }
+}
+
+/// Returns the beginnings of the rows in which docs/zoo.md repeats the summary of a page.
+fn rows_for_manual(name: &str, page: &str) -> Vec<String> {
+    let summary = page.split("\n## ").nth(1).expect("the page has sections");
+    let Some(lab) = name.strip_prefix("lab-") else {
+        let is_of_lab = |row: &&str| {
+            let cells = row.strip_prefix("| ").unwrap_or_default();
+            let cells = cells.trim_start_matches("Lab ");
+            cells.starts_with(char::is_numeric) || cells.starts_with("all ")
+        };
+        return summary.lines().filter(is_of_lab).map(String::from).collect();
+    };
+    let shares = summary.lines().filter(|row| row.starts_with("| `"));
+    let shares: Vec<&str> = shares.filter_map(|row| row.rsplit('|').nth(1)).collect();
+    vec![format!("| {lab} |{}|", shares.join("|"))]
 }
