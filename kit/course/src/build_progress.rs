@@ -40,6 +40,8 @@ pub struct CrateCount {
     listed: Option<Receiver<Option<usize>>>,
     programs: usize,
     total: Option<usize>,
+    /// The highest count so far.
+    compiled: usize,
 }
 
 impl CrateCount {
@@ -48,12 +50,17 @@ impl CrateCount {
     pub fn new(mut cargo: Command, package: &str, programs: usize) -> CrateCount {
         cargo.args(["tree", "--frozen", "--edges=no-dev", "--prefix=none", "--package", package]);
         cargo.stdout(Stdio::piped());
-        CrateCount { list: Some(cargo), listed: None, programs, total: None }
+        CrateCount { list: Some(cargo), listed: None, programs, total: None, compiled: 0 }
     }
 
     /// Returns the line for the screen. The file has Cargo's JSON messages so far.
+    ///
+    /// The count never falls. A build that has waited for the watch passes the watch's file first,
+    /// and then its own, which is empty until its Cargo has the lock. The crates stay compiled.
     pub fn describe(&mut self, messages: &Path, elapsed: Duration) -> String {
         let compiled = count_compiled(&fs::read(messages).unwrap_or_default());
+        let compiled = compiled.max(self.compiled);
+        self.compiled = compiled;
         // Before its first crate, Cargo may still be downloading the packages.
         if let Some(list) = self.list.take_if(|_| compiled > 0) {
             let (sender, receiver) = channel();
@@ -89,4 +96,18 @@ fn count_packages(mut list: Command) -> Option<usize> {
     // A line begins with the name and the version. A repeated package has a mark at the end.
     let packages = lines.lines().map(|line| Vec::from_iter(line.split(' ').take(2)));
     Some(SortedSet::from_iter(packages).len()).filter(|count| *count > 0)
+}
+
+#[test]
+fn the_count_does_not_fall_when_another_cargo_takes_over() {
+    let file = std::env::temp_dir().join(format!("build-progress-{}.jsonl", std::process::id()));
+    let mut crates =
+        CrateCount { list: None, listed: None, programs: 0, total: Some(5), compiled: 0 };
+    let artifact = "{\"reason\":\"compiler-artifact\",\"target\":{\"kind\":[\"lib\"]}}\n";
+    for (in_file, shown) in [(3, 3), (0, 3), (1, 3), (4, 4)] {
+        fs::write(&file, artifact.repeat(in_file)).expect("writable");
+        let expected = format!("  {shown} of 5 crates compiled after 0 s");
+        assert_eq!(crates.describe(&file, Duration::ZERO), expected);
+    }
+    fs::remove_file(file).expect("removable");
 }

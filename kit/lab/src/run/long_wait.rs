@@ -32,8 +32,9 @@ impl Build {
         let mut last = None;
         report_during(cargo, |elapsed| {
             let wait = self.wait();
-            if last.replace(wait) != Some(wait) {
-                self.reason(wait).inspect(|reason| eprintln!("{reason}"));
+            let before = last.replace(wait);
+            if before != Some(wait) {
+                self.reason(wait, before.is_none()).inspect(|reason| eprintln!("{reason}"));
             }
             let messages = match wait {
                 Wait::Watch => messages_of_background_build(&self.target),
@@ -53,7 +54,7 @@ impl Build {
         }
     }
 
-    fn reason(&self, wait: Wait) -> Option<&'static str> {
+    fn reason(&self, wait: Wait, is_first: bool) -> Option<&'static str> {
         match wait {
             Wait::Compiler if self.is_silent => None,
             Wait::Compiler => {
@@ -63,10 +64,30 @@ impl Build {
                 "This needs the optimized build. Waiting for the watch, which compiles it only \
                  once.",
             ),
+            // The lines above may have counted the watch's crates.
+            Wait::Unknown if !is_first => {
+                self.is_quiet.then_some("Another Cargo may have the lock, such as your editor's.")
+            }
             Wait::Unknown => self.is_quiet.then_some(
                 "Cargo has compiled nothing yet. It may be downloading crates.\n\
                  Or another Cargo may have its lock, such as your editor's.",
             ),
         }
+    }
+}
+
+#[test]
+fn only_the_first_reason_says_that_nothing_is_compiled() {
+    let build = Build {
+        messages: PathBuf::new(),
+        target: PathBuf::new(),
+        profile: Profile::Optimized,
+        is_quiet: true,
+        is_silent: false,
+        crates: CrateCount::new(course::cargo(), "raft", 0),
+    };
+    for is_first in [true, false] {
+        let reason = build.reason(Wait::Unknown, is_first).expect("a quiet build gives a reason");
+        assert_eq!(reason.starts_with("Cargo has compiled nothing yet"), is_first);
     }
 }
