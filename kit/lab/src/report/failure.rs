@@ -224,11 +224,9 @@ impl Failure<'_> {
         {
             conclusion.add(Need::Helpful, &form.labelled("during", &step));
         }
-        // A failed step contains the bug more often than the guessed lines do, so it comes first.
+        // A failed unit test leads to the bug more often than guessed lines do, so it comes first.
         if let Some(step) = self.step {
-            let mut lines = failed_step::heading(step, form.width);
-            lines.command("", &failed_step::command(step));
-            conclusion.add(Need::Deciding, &lines);
+            conclusion.add(Need::Deciding, &failed_step::in_report(step, form.width));
         }
         Evidence { run: self.run, explanation, form }.add_to(&mut conclusion);
         conclusion
