@@ -58,12 +58,17 @@ fn progress(trace: &AnnotatedTrace, cause: &Cause, sources: &Path) -> Option<Fin
     let history = histories.next()?;
     let mut finding = with_timers(&history, of_raft(&history, id)?);
     // The table of threads explains these failures, and needs the room.
-    let blocking = [CauseId::Deadlock.as_str(), ClueId::LockHeldInCall.as_str()];
-    if cause.suspects.iter().any(|suspect| blocking.contains(&suspect.as_str())) {
+    if are_threads_blocked(cause) {
         finding.id = "threads-blocked";
         finding.details.clear();
     }
     Some(finding)
+}
+
+/// Whether threads wait for each other, or for a lock whose holder is in a call.
+pub fn are_threads_blocked(cause: &Cause) -> bool {
+    let blocking = [CauseId::Deadlock.as_str(), ClueId::LockHeldInCall.as_str()];
+    cause.suspects.iter().any(|suspect| blocking.contains(&suspect.as_str()))
 }
 
 fn is_lack_of_progress(id: CauseId) -> bool {

@@ -82,8 +82,12 @@ impl Evidence<'_> {
     /// Returns the servers to whose threads a clue limits a screen. Empty if there is no limit.
     fn suspects(&self) -> &[String] {
         let clue = self.first(|kind| matches!(kind, Kind::Clue | Kind::Hunch));
-        let is_limited = self.form.is_screen && !threads::are_blocked(self.run);
+        let is_limited = self.form.is_screen && !self.are_threads_blocked();
         clue.filter(|_| is_limited).map_or(&[], |clue| &clue.servers)
+    }
+
+    fn are_threads_blocked(&self) -> bool {
+        explain::are_threads_blocked(&self.run.failure_cause())
     }
 
     fn hangs(&self) -> bool {
@@ -213,7 +217,7 @@ impl Evidence<'_> {
             true => ("what each thread is waiting for:", Need::Deciding),
             // Beside a wrong step, threads that may be waiting normally are no news.
             false if self.has_wrong_step() => (threads::MAY_BE_NORMAL, Need::Never),
-            false if threads::are_blocked(self.run) => (threads::MAY_BE_NORMAL, Need::Deciding),
+            false if self.are_threads_blocked() => (threads::MAY_BE_NORMAL, Need::Deciding),
             false if self.has_story() => (threads::MAY_BE_NORMAL, Need::IfRoom),
             false => (threads::MAY_BE_NORMAL, Need::Helpful),
         };

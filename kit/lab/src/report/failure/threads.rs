@@ -1,8 +1,8 @@
 //! The rows of a report's table of threads. Threads that differ only in the number that ends their
 //! names, and in how long they have waited, share a row.
 
-use course::{CauseId, CauseKind, ClueId, Run, SortedSet, ThreadRow};
-use explain::{Finding, Kind};
+use course::{CauseId, CauseKind, Run, SortedSet, ThreadRow};
+use explain::{Finding, Kind, are_threads_blocked};
 
 /// Shorter names are padded to this width, so that the descriptions line up.
 const NAME_WIDTH: usize = 18;
@@ -23,7 +23,7 @@ pub fn rows(run: &Run, progress: Option<&Finding>, suspects: &[String]) -> Vec<R
     }
     let shown = failed_at.waiting.rows.iter().filter(|row| match progress {
         _ if cause.kind == CauseKind::Hang => true,
-        _ if are_blocked(run) => !row.is_idle_applier,
+        _ if are_threads_blocked(&cause) => !row.is_idle_applier,
         Some(progress) => may_hold_up(row, progress),
         None => !row.is_idle_applier,
     });
@@ -44,12 +44,6 @@ pub fn rows(run: &Run, progress: Option<&Finding>, suspects: &[String]) -> Vec<R
     }
     let rows = shown.chunk_by(|one, next| are_alike(one, next)).map(lines);
     rows.chain(failed_at.waiting.remarks.iter().map(|remark| vec![format!("  {remark}")])).collect()
-}
-
-/// Whether threads wait for each other, or for a lock whose holder is in a call.
-pub fn are_blocked(run: &Run) -> bool {
-    let blocking = [CauseId::Deadlock.as_str(), ClueId::LockHeldInCall.as_str()];
-    run.failure_cause().suspects.iter().any(|suspect| blocking.contains(&suspect.as_str()))
 }
 
 /// Whether a service has given a wrong result, which no waiting thread can explain.
