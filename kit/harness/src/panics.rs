@@ -45,9 +45,15 @@ pub(crate) fn explained(failure: &Failure) -> Failure {
     failure
 }
 
+/// The student's frames of one simulated thread, the innermost first. A coroutine's backtrace
+/// continues with the frames that resumed it, which are left out.
+pub(crate) fn frames_of_thread(backtrace: &str) -> Vec<Frame> {
+    students_frames(backtrace.split("corosensei").next().unwrap_or_default())
+}
+
 /// The student's frames, the innermost first. A line appears once, even if a closure and its caller
 /// share it.
-pub(crate) fn students_frames(backtrace: &str) -> Vec<Frame> {
+fn students_frames(backtrace: &str) -> Vec<Frame> {
     let pairs = backtrace.lines().zip(backtrace.lines().skip(1));
     let frames = pairs.filter_map(|(name, at)| Some(frame(students_frame(at)?, name)));
     let mut frames: Vec<_> = frames.collect();

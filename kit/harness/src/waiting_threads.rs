@@ -1,7 +1,7 @@
 //! The waiting threads of a failure. In a simulation, a long wait gets the student's callers,
 //! because the waiting line alone says little if it is in a helper.
 
-use crate::panics::{Frame, students_frames};
+use crate::panics::{Frame, frames_of_thread};
 use crate::run_context::RunContext;
 use course::{SortedMap, WaitingThreads, sorted};
 use labrt::world::{Failure, FailureKind, ThreadRow, ThreadTable};
@@ -20,10 +20,7 @@ pub(crate) fn record_callers(row: usize) {
     if context.frames_of_rows.lock().contains_key(&row) {
         return;
     }
-    let backtrace = Backtrace::force_capture().to_string();
-    // A coroutine's backtrace continues with the frames that resumed it.
-    let own = backtrace.split("corosensei").next().unwrap_or_default();
-    let mut frames = students_frames(own);
+    let mut frames = frames_of_thread(&Backtrace::force_capture().to_string());
     // The closure that a thread begins with is in the thread's name or role.
     frames.pop_if(|frame| frame.is_closure);
     context.frames_of_rows.lock().insert(row, frames);

@@ -5,7 +5,7 @@
 //! names that line, because the lookup is slow. Neither is a scheduling point.
 
 use super::{Site, students_line};
-use crate::panics::students_frames;
+use crate::panics::frames_of_thread;
 use std::backtrace::Backtrace;
 use std::path::Path;
 
@@ -69,9 +69,7 @@ fn capture_in_helper(site: Site) -> Option<Backtrace> {
 }
 
 fn innermost_line(backtrace: &str, folder: &str) -> Option<String> {
-    // A coroutine's backtrace continues with the frames that resumed it.
-    let own = backtrace.split("corosensei").next()?;
-    let mut places = students_frames(own).into_iter().map(|frame| frame.place);
+    let mut places = frames_of_thread(backtrace).into_iter().map(|frame| frame.place);
     places.find(|place| Path::new(place).starts_with(folder))
 }
 
