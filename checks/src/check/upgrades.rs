@@ -90,7 +90,7 @@ fn upgrade_from_clone(release: &Path, edition: &str) -> Result<(), Problem> {
     let source = |tree: &Path| read_text(&tree.join("kit/course/src/lib.rs"));
     let expected = match source(release)? == source(root())? {
         true => "kit/course/src/lib.rs: only you have changed it",
-        false => "you had changed kit/course/src/lib.rs",
+        false => "kit/course/src/lib.rs: you had changed it",
     };
     for (path, _) in CHANGED {
         edit(&handout, path)?;

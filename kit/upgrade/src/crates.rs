@@ -11,7 +11,8 @@ use restrictions::{tasks_in, tokens};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-const OTHER_PARTS: &str = "you have begun it, and this version has other parts filled in";
+const OTHER_PARTS: &str =
+    "you have started it, and the newer version comes with different parts already solved";
 
 /// Why a crate is not replaced.
 enum Stay {
@@ -34,7 +35,8 @@ pub fn plan(plan: &mut Plan, trial: &mut Trial) -> Result<(), Error> {
             // Cargo cannot load the workspace without it.
             None if !plan.old.root.join(name).exists() => {
                 plan.changes.extend(replacement(plan, name));
-                plan.note(Outcome::Upgraded, format!("{name}: your workspace lacked it"));
+                let note = format!("{name}: added this crate, which your workspace did not have");
+                plan.note(Outcome::Upgraded, note);
             }
             None => _ = replaced.insert(*name, replacement(plan, name)),
         }
@@ -58,8 +60,8 @@ pub fn plan(plan: &mut Plan, trial: &mut Trial) -> Result<(), Error> {
     replaced.retain(|_, changes| !changes.is_empty());
     for name in names.iter().filter(|name| replaced.contains_key(*name)) {
         plan.changes.extend(replaced[name].clone());
-        let why = if plan.new.is_release { "the newer skeleton" } else { "you had not begun it" };
-        plan.note(Outcome::Upgraded, format!("{name}: {why}"));
+        let why = if plan.new.is_release { "" } else { ", because you had not started it" };
+        plan.note(Outcome::Upgraded, format!("{name}: replaced with the newer skeleton{why}"));
     }
     if !replaced.is_empty() {
         given.iter_mut().try_for_each(|code| code.take_what_compiles(plan, trial))?;
@@ -73,7 +75,7 @@ pub fn plan(plan: &mut Plan, trial: &mut Trial) -> Result<(), Error> {
             Stay::Begun => given.next().expect("each begun crate was compared").finish(plan, trial),
             Stay::Old(why) => keep_code(plan, trial, name, why),
             Stay::Whole(why) => {
-                plan.note(Outcome::StaysOld, format!("{name}: {why}"));
+                plan.could_not_update(name, &why);
                 continue;
             }
         }
@@ -86,13 +88,16 @@ fn reason_to_stay(plan: &Plan, name: &str) -> Option<Stay> {
     let old = plan.old;
     let paths = paths_of(plan, name);
     if paths.iter().any(|path| link_before(&old.root, path).is_some()) {
-        return Some(Stay::Whole("it is behind a link".into()));
+        let why = "it is or contains a symbolic link; replace the link with a copy of what it \
+                   points to, and run the upgrade again";
+        return Some(Stay::Whole(why.into()));
     }
     if !old.root.join(name).exists() {
         return None;
     }
     if old.style() == Style::Exercise {
-        return Some(Stay::Whole("the workspace may be an exercise, with a bug to find".into()));
+        let why = "the workspace may be a debugging exercise, whose bug an update would remove";
+        return Some(Stay::Whole(why.into()));
     }
     let present = earlier::digest(name, &old.hashes);
     let newest = earlier::digest(name, &plan.new.record.hashes);
@@ -107,12 +112,12 @@ fn reason_to_stay(plan: &Plan, name: &str) -> Option<Stay> {
             _ if present == newest || handed_out == newest => Stay::Begun,
             _ if has_other_given_parts(plan, name) => Stay::Old(OTHER_PARTS),
             Some(_) => Stay::Begun,
-            None if is_released => Stay::Old("you have changed its step tests"),
-            None => Stay::Old("it differs from each known skeleton, so you may have begun it"),
+            None if is_released => Stay::Old("you have changed its unit tests"),
+            None => Stay::Old("you may have started it (it matches no known skeleton)"),
         });
     }
     if !is_released && first_open_part(name, &plan.new.files) < first_open_part(name, &old.files) {
-        return Some(Stay::Old("it came with a part filled in, which this version leaves open"));
+        return Some(Stay::Old("it came with a solution that the newer version lacks"));
     }
     None
 }
@@ -193,7 +198,7 @@ fn first_misfit<'n>(
             continue;
         }
         if let Some(errors) = trial.check_library(plan, &changes, name)? {
-            let why = format!("with this version's skeleton, {name} does not compile: {errors}");
+            let why = format!("{name} would not compile with the newer skeleton: {errors}");
             return Ok(Some((suspect, why)));
         }
     }
@@ -237,7 +242,8 @@ fn keep_code(plan: &mut Plan, trial: &Trial, name: &str, why: &str) {
         }
     }
     let place = differences::FOLDER;
-    plan.note(Outcome::StaysOld, format!("the code of {name}: {why}; see {place}/{name}"));
+    let advice = format!("see {place}/{name} for changes that you can make by hand");
+    plan.could_not_update(format!("the code of {name}"), &format!("{why}; {advice}"));
 }
 
 /// Returns the files of a crate that [`replacement`] would leave old, such as an edited manifest.

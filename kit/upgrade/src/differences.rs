@@ -17,8 +17,9 @@ pub const FOLDER: &str = ".before-upgrade/differences";
 /// that is missing in another clone does not count as deleted.
 const LIST: &str = ".before-upgrade/differences.txt";
 
-pub const ADVICE: &str = "Make each change that you want by hand. Then delete the file that shows \
-    it, so that no later upgrade names it.";
+pub const ADVICE: &str = "The files in .before-upgrade/differences show the changes that could \
+    not be made.\nMake the ones that you want by hand. Then delete each of those files, so that \
+    later upgrades stop reporting it.";
 
 /// Notes that a file stays old, and leaves its difference, unless the owner has dealt with that.
 pub fn name(plan: &mut Plan, trial: &Trial, path: &Path, why: &str) {
@@ -30,10 +31,12 @@ pub fn name(plan: &mut Plan, trial: &Trial, path: &Path, why: &str) {
     if was_left && !root.join(FOLDER).join(&place).exists() {
         plan.record_as_new(path);
         plan.keep_original(path);
-        plan.note(Outcome::Kept, format!("{name}: you have dealt with the kit's change"));
+        let why = format!("you have deleted its file in {FOLDER}");
+        plan.note(Outcome::Kept, format!("{name}: your version stays, because {why}"));
         return;
     }
-    plan.note(Outcome::StaysOld, format!("{name}: {why}; see {FOLDER}/{}", place.display()));
+    let advice = format!("see {FOLDER}/{}", place.display());
+    plan.could_not_update(name, &format!("{why}; {advice}"));
     plan.differences.insert(place, text);
     if !plan.remarks.iter().any(|remark| remark == ADVICE) {
         plan.remarks.push(ADVICE.into());
@@ -44,7 +47,7 @@ pub fn name(plan: &mut Plan, trial: &Trial, path: &Path, why: &str) {
 pub fn difference(plan: &Plan, trial: &Trial, path: &Path) -> (PathBuf, Vec<u8>) {
     let named = |ending: &str| PathBuf::from(format!("{}{ending}", path.display()));
     let Some(new) = plan.new.files.get(path) else {
-        return (named(".removed"), b"The kit has removed this file.\n".into());
+        return (named(".removed"), b"The newer version has removed this file.\n".into());
     };
     let base = plan.old.original_text(path);
     match base.and_then(|base| git::difference(trial.scratch(), path, &base, new)) {

@@ -4,7 +4,7 @@ use crate::files::{TABLE, has_extension};
 use crate::old_tree::parse;
 use crate::plan::{Outcome, Plan};
 use crate::{Error, Handout, OldTree, Style, earlier};
-use course::{DEFAULT_EDITION, MAKE, RELEASE, Solutions, edition, root};
+use course::{DEFAULT_EDITION, RELEASE, Solutions, edition, root};
 use labos::files::canonical;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -22,13 +22,17 @@ pub fn check_folder(directory: &Path) -> Result<(), Error> {
     let refuse = |why: String| Err(Error::Refused(format!("{} {why}", directory.display())));
     let read = |path| fs::read_to_string(directory.join(path));
     let (Ok(manifest), Ok(table)) = (read("Cargo.toml"), read(TABLE)) else {
-        return refuse(format!("is not a workspace that {MAKE} learn or {MAKE} handout has made"));
+        return refuse(format!(
+            "is not a workspace of this course: set DIR to the top folder of your workspace, which \
+             contains Cargo.toml and {TABLE}"
+        ));
     };
     if is_clone(directory) {
-        return refuse(format!("is a clone of the kit: {PULL}"));
+        return refuse(format!("is a clone of the project, which you update with Git: {PULL}"));
     }
     if canonical(directory).is_ok_and(|directory| directory == root()) {
-        return refuse("is this workspace: run the command in the newer handout or clone".into());
+        let advice = "run it in the newer handout or clone, and set DIR to your workspace";
+        return refuse(format!("is the folder in which you ran the command: {advice}"));
     }
     // The tables of 2026.5 and before do not name their edition.
     let unnamed = if table.contains("\"kvsrv1-tests\"") { "2026" } else { DEFAULT_EDITION };
@@ -36,11 +40,14 @@ pub fn check_folder(directory: &Path) -> Result<(), Error> {
     let theirs = table["edition"]["name"].as_str().unwrap_or(unnamed);
     if theirs != edition().name() {
         let means = if is_clone(root()) { "with EDITION=" } else { "from a handout of " };
-        return refuse(format!("has the edition {theirs}: upgrade it {means}{theirs}"));
+        return refuse(format!("uses the course's edition {theirs}: upgrade it {means}{theirs}"));
     }
     let version = version_in(&manifest);
     if release_of(&version) > release_of(RELEASE) {
-        let ours = if is_clone(root()) { &format!("clone: {PULL}") } else { "handout" };
+        let ours = match is_clone(root()) {
+            true => &format!("clone: {PULL}"),
+            false => "handout: run the command in your course's latest handout",
+        };
         return refuse(format!("has version {version}, which is newer than this {ours}"));
     }
     Ok(())
@@ -74,7 +81,9 @@ pub fn check_kind(old: &OldTree, new: &Handout) -> Result<(), Error> {
     }
     let name = old.root.display();
     Err(Error::Refused(format!(
-        "{name} is {theirs}, but this is {ours}: run the command in {theirs}, or in a clone"
+        "{name} is {theirs}, but you ran the command in {ours}.\n\
+         Run it in a newer version of {theirs}, or in a clone of the project.\n\
+         docs/start-here.md#how-to-work explains \"guided\" and \"bare\"."
     )))
 }
 
@@ -87,16 +96,19 @@ pub fn check_age(plan: &mut Plan, is_forced: bool) -> Result<(), Error> {
     }
     let remark = match (plan.old.record.commit_time, plan.new.record.commit_time) {
         (Some(theirs), Some(ours)) if theirs <= ours => return Ok(()),
-        (Some(_), Some(_)) if is_forced => "This was a downgrade to an earlier commit.",
+        (Some(_), Some(_)) if is_forced => "This was a downgrade: you now have an earlier commit.",
         (Some(_), Some(_)) => {
             let name = plan.old.root.display();
-            let advice = if plan.new.is_from_clone { PULL } else { "use a newer one" };
+            let advice = if plan.new.is_from_clone { PULL } else { "use a newer handout" };
             return Err(Error::Refused(format!(
-                "{name} comes from a later commit of version {RELEASE} than this kit: {advice}, \
-                 or add FORCE=1 to downgrade"
+                "{name} comes from a later commit of version {RELEASE} than the folder in which \
+                 you ran the command: {advice}, or add FORCE=1 to downgrade"
             )));
         }
-        _ => "The workspace had this version before, so this may have been a downgrade.",
+        _ => {
+            "This may have been a downgrade: your workspace already had this version number, and \
+             the upgrade cannot tell which files are newer."
+        }
     };
     plan.remarks.push(remark.into());
     Ok(())
@@ -120,8 +132,8 @@ pub fn check_origin(plan: &mut Plan, is_forced: bool) -> Result<(), Error> {
         plan.changes.values_mut().for_each(|change| change.is_copied = true);
     }
     if is_foreign && !plan.changes.is_empty() {
-        let remark =
-            "The workspace may come from another course, so each replaced file has a copy.";
+        let remark = "Your workspace may come from another course, so the upgrade saved a copy \
+                      of every file that it replaced.";
         plan.remarks.push(remark.into());
     }
     if is_foreign && origin.is_none() && plan.new.is_from_clone {
@@ -140,7 +152,8 @@ pub fn check_release(plan: &Plan, is_forced: bool) -> Result<(), Error> {
         return Ok(());
     }
     Err(Error::Refused(format!(
-        "the release would undo changes in {}:\n  {}\nMake them in this clone, and add FORCE=1.",
+        "the release would overwrite changes that you made directly in {}:\n  {}\n\
+         Make the same changes in this clone, and then run the command again with FORCE=1.",
         plan.old.root.display(),
         losses.join("\n  ")
     )))
@@ -152,7 +165,8 @@ fn name_replaced_pages(plan: &mut Plan) {
     let pages = plan.changes.keys().filter(is_replaced);
     let names: Vec<String> = pages.map(|path| path.display().to_string()).collect();
     if !names.is_empty() {
-        let note = format!("these pages, with any changes by your course: {}", names.join(", "));
+        let names = names.join(", ");
+        let note = format!("these pages, including any changes that your course made: {names}");
         plan.note(Outcome::Replaced, note);
     }
 }
@@ -169,8 +183,11 @@ fn refusal_of_losses(old: &OldTree, losses: &[String]) -> Error {
         shown += &format!("\n  and {} more", losses.len() - MAX_LOSSES_SHOWN);
     }
     Error::Refused(format!(
-        "{name} {comes} from another course, and would lose its pages or points:\n  {shown}\n\
-         Run the command in a newer handout of that course. Or add FORCE=1, which keeps copies."
+        "{name} {comes} from another course, and the upgrade would change that course's pages or \
+         points:\n  {shown}\n\
+         Run the command in a newer handout from that course.\n\
+         To upgrade anyway, add FORCE=1. The upgrade then saves a copy of every file that it \
+         replaces."
     ))
 }
 
@@ -182,9 +199,9 @@ fn lost_pages(plan: &Plan, counts_changed_pages: bool) -> Vec<String> {
             continue;
         }
         if change.text.is_none() {
-            lost.push(format!("{}: removed", path.display()));
+            lost.push(format!("{}: the newer version removes this page", path.display()));
         } else if counts_changed_pages {
-            changed.push(format!("{}: another text", path.display()));
+            changed.push(format!("{}: the newer version has a different text", path.display()));
         }
     }
     [lost, changed].concat()
@@ -197,7 +214,7 @@ fn changed_points(plan: &Plan) -> Vec<String> {
     for (test, before) in points_in(&plan.old.table) {
         let after = after.get(test).copied().unwrap_or(0);
         if after != before {
-            changes.push(format!("{test}: {after} points instead of {before}"));
+            changes.push(format!("{test}: this test is worth {after} points instead of {before}"));
         }
     }
     changes

@@ -73,8 +73,11 @@ impl GivenCode {
     ) -> Result<bool, Error> {
         if let Some(errors) = self.errors_with(plan, trial, &changes)? {
             let why = match trial.check_library(plan, &Changes::new(), self.name)? {
-                Some(own) => format!("{} does not compile, even without it: {own}", self.name),
-                None => format!("with the kit's change, your code does not compile: {errors}"),
+                Some(own) => format!(
+                    "your crate {} does not compile: {own}; fix that, and run the upgrade again",
+                    self.name
+                ),
+                None => format!("your code would not compile with the newer file: {errors}"),
             };
             self.reasons.extend(changes.into_keys().map(|path| (path, why.clone())));
             return Ok(false);
@@ -140,10 +143,10 @@ impl GivenCode {
             plan.record_as_new(path);
             let name = path.display();
             if plan.file(path) == plan.new.files.get(path).map(Vec::as_slice) {
-                plan.note(Outcome::Upgraded, format!("{name}: only the kit has changed it"));
+                plan.note(Outcome::Upgraded, format!("{name}: now matches the newer version"));
             } else {
                 plan.keep_original(path);
-                plan.note(Outcome::Merged, format!("{name}: it has your changes and the kit's"));
+                plan.note_merge(path);
             }
         }
         for (path, why) in self.reasons {
@@ -180,15 +183,19 @@ fn merged(
     let old = plan.old;
     let new = plan.new.files.get(path);
     let text = match (old.files.get(path), old.is_untouched(path), new) {
-        (None, ..) if old.original(path).is_some() => Err("you have removed it"),
+        (None, ..) if old.original(path).is_some() => Err("you have deleted it"),
         (None, ..) | (_, Some(true), _) => Ok(new.cloned()),
-        (Some(_), None, _) => Err("it differs from the kit's, and may be your own"),
-        (Some(_), Some(false), None) => Err("you have changed it, and the kit has removed it"),
+        (Some(_), None, _) => Err("you may have written or changed it yourself"),
+        (Some(_), Some(false), None) => {
+            Err("you have changed it, and the newer version removes it")
+        }
         (Some(own), Some(false), Some(new)) => merged_text(plan, trial, path, own, new).map(Some),
     }?;
     let mut parts = text.iter().flat_map(|text| open_parts(path, text));
     match parts.find(|part| !open.contains(part)) {
-        Some(part) => Err(format!("the kit's change has a task of {part}, which is finished")),
+        Some(part) => Err(format!(
+            "the newer file would add a task to part {part}, in which you have no tasks left"
+        )),
         None => Ok(text),
     }
 }
@@ -201,8 +208,11 @@ fn merged_text(
     new: &[u8],
 ) -> Result<Vec<u8>, &'static str> {
     let base = plan.old.original_text(path);
-    let conflict = "your changes conflict with the kit's";
-    let base = base.ok_or("you and the kit have changed it, and Git lacks its original")?;
+    let conflict = "your changes conflict with the newer version's";
+    let base = base.ok_or(
+        "you have changed it, and a merge needs the original file, which is not in your \
+         Git history",
+    )?;
     if manifest_merge::is_of_cargo(path) {
         let merged = manifest_merge::merge(own, Some(&base), new);
         return merged.filter(|it| it.conflicts.is_empty()).map(|it| it.text).ok_or(conflict);

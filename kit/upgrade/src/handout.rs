@@ -28,7 +28,10 @@ impl Handout {
         let advice = "unpack the newer handout again, and run the command there";
         let mut record = Record::read(root);
         if record.hashes.is_empty() {
-            return Err(Error::Refused(format!("{name} lacks {}: {advice}", Record::FILE)));
+            let problem = format!("{} is missing or empty", Record::FILE);
+            return Err(Error::Refused(format!(
+                "{name} is incomplete, because {problem}: {advice}"
+            )));
         }
         let mut files = read_tree(root)?;
         let given_parts = files.remove(Path::new(GIVEN_PARTS_FILE)).unwrap_or_default();
@@ -47,7 +50,9 @@ impl Handout {
                 _ => continue,
             };
             let file = root.join(path);
-            return Err(Error::Refused(format!("{} {problem}: {advice}", file.display())));
+            let rule = "an upgrade must be run in an unchanged handout";
+            let file = file.display();
+            return Err(Error::Refused(format!("{file} {problem}, but {rule}: {advice}")));
         }
         record.hashes = hashes;
         let executables = files.keys().filter(|path| is_executable(&root.join(path)));

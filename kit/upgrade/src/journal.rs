@@ -17,6 +17,8 @@ pub const COPIES: &str = ".before-upgrade";
 
 const STAGE: &str = ".before-upgrade/unfinished";
 
+const UNFINISHED: &str = "The upgrade is not complete. Fix this problem, and run it again.";
+
 // The names in the stage.
 const JOURNAL: &str = "journal.json";
 const NEW_FILES: &str = "new";
@@ -52,7 +54,8 @@ fn stage(plan: &Plan) -> Result<(), String> {
         let file = root.join(path);
         let old = plan.old.files.get(path);
         if read(&file)?.as_ref() != old {
-            return Err(format!("{} has changed during the upgrade: run it again", file.display()));
+            let name = file.display();
+            return Err(format!("{name} changed during the upgrade: run the upgrade again"));
         }
         if let Some(old) = old.filter(|_| change.is_copied) {
             write_file(&stage.join(OLD_FILES).join(path), old)?;
@@ -87,7 +90,7 @@ pub fn finish(root: &Path) -> Result<Option<String>, String> {
     let mut report = None;
     if let Some(journal) = read(&file)? {
         let journal = serde_json::from_slice(&journal).map_err(about(&file))?;
-        let advice = |why| format!("{why}; fix that, and upgrade again");
+        let advice = |why| format!("{why}\n{UNFINISHED}");
         report = Some(carry_out(root, journal).map_err(advice)?);
         fs::remove_file(&file).map_err(about(&file))?;
     }
@@ -112,7 +115,8 @@ fn carry_out(root: &Path, journal: Journal) -> Result<String, String> {
             let copy = root.join(unused_folder(root)).join(&path);
             write_file(&copy, &text)?;
             let name = path.display();
-            report += &format!("\nYou changed {name} during the upgrade: see {}", copy.display());
+            let place = copy.display();
+            report += &format!("\nYou changed {name} during the upgrade. Your text is in {place}.");
         }
         if is_removed {
             remove_file(&file)?;
@@ -125,7 +129,8 @@ fn carry_out(root: &Path, journal: Journal) -> Result<String, String> {
     }
     if copies.exists() {
         let place = copies.display();
-        report += &format!("\n{place} has the replaced files that you may have changed.");
+        report +=
+            &format!("\nIf you had changed a file that was updated, your copy is in {place}.");
     }
     Ok(report)
 }

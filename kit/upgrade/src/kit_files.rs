@@ -32,9 +32,10 @@ pub fn plan(plan: &mut Plan) -> Result<(), String> {
     let file = Solutions::FILE;
     if plan.new.files.contains_key(Path::new(file)) && git::would_commit(&old.root, file) {
         plan.remarks.push(format!(
-            "A push would publish the answers. To stop that, add the line /{file} to .gitignore,\n\
+            "Git does not ignore the file {file}, so a push could publish the labs' solutions.\n\
+             To prevent that, add the line /{file} to .gitignore,\n\
              and run `git rm --cached --force --ignore-unmatch {file}` in your workspace.\n\
-             Earlier commits still contain them."
+             If you have already committed the file, those commits still contain it."
         ));
     }
     Ok(())
@@ -53,27 +54,32 @@ fn plan_file(plan: &mut Plan, scratch: &Scratch, path: &Path) {
         // Only records from 2026.7 on, which have a style, list every file that was handed out.
         let is_owners = old.record.style.is_some() && old.files.contains_key(path);
         if is_owners && is_untouched.is_none() && !is_alike {
-            plan.note(Outcome::Replaced, format!("your own {name}: the kit has such a file now"));
+            let what = "the newer version has a file with this name, which replaces yours";
+            plan.note(Outcome::Replaced, format!("{name}: {what}"));
         }
     } else if old.original(path) == new_hash {
-        plan.note(Outcome::Kept, format!("{name}: only you have changed it"));
+        plan.note(
+            Outcome::Kept,
+            format!("{name}: only you have changed it, so your version stays"),
+        );
     } else if let Some(merged) = merge(plan, scratch, path) {
         plan.set(path, Change { text: Some(merged.text), is_copied: true });
-        let has = match old.original_text(path) {
-            Some(_) => "your changes and the kit's",
-            None => "your additions, but the kit's values, because Git lacks its original",
-        };
-        plan.note(Outcome::Merged, format!("{name}: it has {has}"));
+        if old.original_text(path).is_some() {
+            plan.note_merge(path);
+        } else {
+            let what = "kept the entries that you added. All other entries have the newer \
+                        version's values, because the original file is not in your Git history";
+            plan.note(Outcome::Merged, format!("{name}: {what}"));
+        }
         for key in merged.conflicts {
-            plan.note(
-                Outcome::Replaced,
-                format!("you had changed {key} in {name}, and so had the kit"),
-            );
+            let what = "the newer version's change replaces yours";
+            plan.note(Outcome::Replaced, format!("{name}: you had changed {key}, but {what}"));
         }
     } else {
-        let kits = if text.is_some() { "so had the kit" } else { "the kit has removed it" };
+        let what = if text.is_some() { "replaces" } else { "removes" };
         plan.set(path, Change { text, is_copied: true });
-        plan.note(Outcome::Replaced, format!("you had changed {name}, and {kits}"));
+        let note = format!("{name}: you had changed it, but the newer version {what} it");
+        plan.note(Outcome::Replaced, note);
     }
 }
 

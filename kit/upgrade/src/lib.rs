@@ -66,7 +66,7 @@ pub fn upgrade(
     };
     fit::check_folder(directory).map_err(unchanged)?;
     if let Some(report) = journal::finish(directory)? {
-        return Ok(format!("The interrupted upgrade is complete.\n{report}"));
+        return Ok(format!("An earlier upgrade was interrupted, and is now complete.\n{report}"));
     }
     let old = OldTree::read(directory).map_err(|why| unchanged(Error::Failed(why)))?;
     let new = handout(&old).map_err(unchanged)?;

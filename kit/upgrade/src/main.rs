@@ -31,7 +31,8 @@ fn run() -> Result<String, Error> {
     course::restart_if_outdated().map_err(|error| error.to_string())?;
     Course::try_load()?;
     let words: Vec<OsString> = env::args_os().skip(1).collect();
-    let usage = || Error::Refused(format!("no directory given: {MAKE} upgrade DIR=../my-raft"));
+    let advice = format!("name your workspace, as in {MAKE} upgrade DIR=../my-raft");
+    let usage = || Error::Refused(format!("no directory given: {advice}"));
     if words.first().is_none_or(|word| word != "make") {
         return Err(usage());
     }

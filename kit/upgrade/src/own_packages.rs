@@ -90,10 +90,13 @@ pub fn restore(plan: &mut Plan, trial: &mut Trial) -> Result<(), Error> {
         match trial.load(plan, &changes) {
             Ok(_) => {
                 plan.set(Path::new(MANIFEST), change_to(&after));
-                plan.note(Outcome::Changed, format!("Cargo.toml: added your package {folder}"));
+                let note = format!("Cargo.toml: added your package {folder} to the workspace");
+                plan.note(Outcome::Changed, note);
             }
             Err(Error::Refused(_)) => {
-                let why = "`cargo test` does not run it, because Cargo cannot load it as a member";
+                let why = "`cargo test` does not run it, because Cargo cannot load it as part of \
+                           the workspace; check its Cargo.toml, and add it to `members` and \
+                           `default-members` in the main Cargo.toml";
                 plan.note(Outcome::StaysOld, format!("your package {folder}: {why}"));
             }
             Err(failure) => return Err(failure),

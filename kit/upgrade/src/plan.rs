@@ -3,6 +3,7 @@
 use crate::files::{LOCK_FILE, ORIGINALS, link_before};
 use crate::{Error, Handout, OldTree, Record, Style, Tree};
 use std::collections::BTreeMap;
+use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
 pub struct Plan<'t> {
@@ -90,6 +91,17 @@ impl<'t> Plan<'t> {
         self.notes.push((outcome, text));
     }
 
+    /// Notes that a file or a crate stays old. `why` follows the word "because".
+    pub fn could_not_update(&mut self, what: impl Display, why: &str) {
+        self.note(Outcome::StaysOld, format!("{what}: could not be updated, because {why}"));
+    }
+
+    /// Notes that a file now contains the changes of both sides.
+    pub fn note_merge(&mut self, path: &Path) {
+        let note = format!("{}: now contains your changes and the newer version's", path.display());
+        self.note(Outcome::Merged, note);
+    }
+
     pub fn notes_of(&self, outcome: Outcome) -> impl Iterator<Item = &str> {
         self.notes.iter().filter(move |(own, _)| *own == outcome).map(|(_, text)| text.as_str())
     }
@@ -148,7 +160,11 @@ impl<'t> Plan<'t> {
         else {
             return Ok(());
         };
-        Err(Error::Refused(format!("{} is a link: remove it, or put a copy there", link.display())))
+        Err(Error::Refused(format!(
+            "{} is a symbolic link, and the upgrade does not change files through links: replace \
+             the link with a copy of what it points to, and run the upgrade again",
+            link.display()
+        )))
     }
 
     pub fn report(&self) -> String {
@@ -158,10 +174,12 @@ impl<'t> Plan<'t> {
         let is_whole = self.notes_of(Outcome::StaysOld).next().is_none();
         let mut report = match (is_unchanged, is_whole) {
             (true, true) => format!("{name} is up to date, at version {version}"),
-            (true, false) => format!("{name} has version {version}, but some of it stays old"),
+            (true, false) => {
+                format!("{name} has version {version}, but some files could not be updated.")
+            }
             (false, _) if self.new.is_release => format!("{name} is now at version {version}."),
             (false, _) => format!(
-                "{name} is now at version {version}, with your code, scenarios and progress."
+                "{name} is now at version {version}. Your code, scenarios and progress were kept."
             ),
         };
         let mut notes: Vec<_> = self.notes.iter().collect();

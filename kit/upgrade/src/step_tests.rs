@@ -20,8 +20,8 @@ pub fn plan(plan: &mut Plan, trial: &mut Trial, name: &str) -> Result<(), Error>
     let is_first_time = !has_files && !are_declared(old, name) && !may_have_had_any(old, name);
     let is_in_use = old.files.contains_key(&root) && are_declared(old, name);
     if !old.files.contains_key(&library) || !(is_first_time || is_in_use) {
-        let why = "the crate does not use them, so you seem to have removed them";
-        plan.note(Outcome::StaysOld, format!("the step tests of {name}: {why}"));
+        let why = "you seem to have removed them (src/steps.rs, or `mod steps;` in src/lib.rs)";
+        plan.could_not_update(format!("the unit tests of {name}"), why);
         return Ok(());
     }
     let mut changes = Changes::new();
@@ -40,13 +40,15 @@ pub fn plan(plan: &mut Plan, trial: &mut Trial, name: &str) -> Result<(), Error>
     for path in &tests {
         plan.record_as_new(path);
         if old.is_untouched(path) == Some(false) {
-            let note = format!("{}: it has your changes and the kit's", path.display());
-            plan.note(Outcome::Merged, note);
+            plan.note_merge(path);
         }
     }
     if !tests.is_empty() {
-        let how = if is_first_time { "added, with `mod steps;` in lib.rs" } else { &list(&tests) };
-        plan.note(Outcome::Upgraded, format!("the step tests of {name}: {how}"));
+        let how = match is_first_time {
+            true => String::from("added them, and the line `mod steps;` in src/lib.rs"),
+            false => format!("updated {}", list(&tests)),
+        };
+        plan.note(Outcome::Upgraded, format!("the unit tests of {name}: {how}"));
     }
     plan.changes.extend(changes);
     Ok(())
@@ -129,8 +131,11 @@ fn drop_what_fails(
         }
         changes.retain(|path, _| !failed.contains(path));
         let files = list(&failed);
-        let why = format!("with this version's {files}, the crate does not compile: {errors}");
-        plan.note(Outcome::StaysOld, format!("the step tests of {name}: {why}"));
+        let why = format!(
+            "your crate would not compile with the newer {files}: {errors}; if you fix that, the \
+             next upgrade tries again"
+        );
+        plan.could_not_update(format!("the unit tests of {name}"), &why);
     }
 }
 

@@ -62,17 +62,19 @@ impl Trial {
         let name = plan.old.root.display().to_string();
         let said = String::from_utf8_lossy(&output.stderr);
         let said = said.trim_end().replace(&*self.scratch.path().to_string_lossy(), &name);
-        let mut why = format!("after the upgrade, Cargo could not load {name}:\n{said}\n");
+        let mut why =
+            format!("Cargo would not be able to load {name} after the upgrade:\n{said}\n");
         for path in plan.changes.keys().filter(|path| path.ends_with("Cargo.toml")) {
             if plan.old.is_untouched(path) == Some(false) {
-                why += &format!("Both you and the kit have changed {}.\n", path.display());
+                let path = path.display();
+                why += &format!("Check {path}, which both you and the newer version changed.\n");
             }
         }
         if !self.vendor.folders.is_empty() {
-            why += "If a crate is missing, add it to your vendored ones: run `cargo vendor` in the \
-                    newer handout or clone.\n";
+            why += "If Cargo cannot find a dependency, run `cargo vendor` in the newer handout or \
+                    clone, and copy that dependency into your own vendor folder.\n";
         }
-        let advice = "Fix or undo what Cargo names, and upgrade again.";
+        let advice = "Fix the problem that Cargo reports, and run the upgrade again.";
         Err(Error::Refused(why + advice))
     }
 
@@ -105,7 +107,10 @@ impl Trial {
     ) -> Result<Option<Errors>, Error> {
         self.write(plan, further)?;
         if !self.has_compiled {
-            eprintln!("Compiling a copy of your crates, to see what fits. This takes a while.");
+            eprintln!(
+                "Compiling a copy of your crates, to check that your code compiles with the newer \
+                 files. This may take a few minutes."
+            );
             self.has_compiled = true;
         }
         let target = format!("--target-dir={}", self.target.display());
@@ -121,7 +126,10 @@ impl Trial {
         self.load(plan, further)?;
         let said = String::from_utf8_lossy(&output.stderr);
         let said = said.find("error").map_or(&*said, |start| &said[start..]).trim_end();
-        Err(Error::Failed(format!("Cargo has failed, but not because of your code:\n{said}")))
+        Err(Error::Failed(format!(
+            "Cargo failed, but not because of your code:\n{said}\n\
+             Fix the problem that Cargo reports, and run the upgrade again."
+        )))
     }
 
     /// Runs Cargo on a package, and shows how far it is.
@@ -166,7 +174,9 @@ impl Trial {
 }
 
 fn run(cargo: &mut Command) -> Result<Output, String> {
-    cargo.output().map_err(|error| format!("Cargo cannot be started: {error}"))
+    cargo
+        .output()
+        .map_err(|error| format!("cannot start Cargo: {error}; check that Rust is installed"))
 }
 
 fn errors_in(output: &Output) -> Option<Errors> {

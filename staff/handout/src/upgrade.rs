@@ -24,18 +24,22 @@ pub(crate) fn add_release(course: &Course, order: &Order) -> Result<String, Prob
     let uncommitted = git::uncommitted(directory)?;
     if !uncommitted.is_empty() {
         return Err(Problem::Usage(format!(
-            "{name} has files that a release would publish, and nothing was written: remove \
-             them, or commit them (docs/setup.md#save-your-work)\n{uncommitted}"
+            "{name} has uncommitted changes, which a release would publish, so nothing was \
+             changed. Remove these changes or commit them (docs/setup.md#save-your-work), and run \
+             the command again:\n{uncommitted}"
         )));
     }
     let release = |old: &OldTree| {
         if old.has_solutions() {
             return Err(Error::Refused(format!(
-                "{name} is a learner's workspace: use {MAKE} upgrade"
+                "{name} contains the solutions, so it is a learner's workspace and not a handout: \
+                 update it with {MAKE} upgrade instead"
             )));
         }
         if order.is_bare && old.style() != Style::Bare {
-            return Err(Error::Refused(format!("{name} is not a bare handout: leave BARE out")));
+            return Err(Error::Refused(format!(
+                "{name} is not a bare handout, and a release cannot make it one: leave out BARE"
+            )));
         }
         let mut handout = handout_for(course, old, order.through.as_deref())?;
         handout.is_release = true;
@@ -53,8 +57,8 @@ pub(crate) fn add_release(course: &Course, order: &Order) -> Result<String, Prob
         parts => format!("the solutions of {parts}"),
     };
     Ok(format!(
-        "{report}\nThe release is a new commit there, with {solutions}. Push it to the class \
-         (docs/for-staff.md#fix-the-handout)."
+        "{report}\nThe release is a new commit in {name}, and contains {solutions}. Push that \
+         commit, so that your students can pull it (docs/for-staff.md#fix-the-handout)."
     ))
 }
 

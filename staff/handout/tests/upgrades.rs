@@ -45,7 +45,7 @@ fn a_tree_that_was_not_begun_becomes_a_fresh_one_of_its_kind() {
     }
     let said = bench.make("upgrade", &[]).expect("the tree fits");
     for name in ["raft", "rsm"] {
-        assert!(said.contains(&format!("{name}: you had not begun it")), "{said}");
+        assert!(said.contains(&format!("{name}: replaced with the newer skeleton")), "{said}");
     }
     assert_eq!(first_difference(bench.files(), fresh), None);
 }
@@ -57,7 +57,7 @@ fn a_handout_of_another_course_is_upgraded_only_by_force() {
     hand_out(&bench, "docs/our-rules.md", "ours");
     let record = Record { origin: Some("elsewhere".into()), ..Record::read(&bench.at("")) };
     bench.write(Record::FILE, &record.to_text());
-    bench.refuses("upgrade", &[], "docs/our-rules.md: removed");
+    bench.refuses("upgrade", &[], "docs/our-rules.md: the newer version removes");
     bench.make("upgrade", &[("FORCE", "1")]).expect("it is forced");
     assert_eq!(text(&bench, ".before-upgrade/1/docs/our-rules.md"), "ours");
     assert_eq!(first_difference(bench.files(), fresh), None);
@@ -77,7 +77,7 @@ fn an_older_tree_gets_the_optional_part_open_and_outside_plain_cargo_test() {
         let record = Record { style: None, ..Record::read(&bench.at("")) };
         bench.write(Record::FILE, &record.to_text());
         let said = bench.make("upgrade", &[]).expect("the tree fits");
-        assert!(said.contains("mr: your workspace lacked it"), "{said}");
+        assert!(said.contains("mr: added this crate"), "{said}");
         assert_eq!(first_difference(bench.files(), fresh), None);
         let manifest = text(&bench, "Cargo.toml");
         let default = manifest.lines().find(|line| line.starts_with("default-members"));
@@ -113,9 +113,9 @@ fn a_release_is_a_commit_of_the_first_handout_that_a_student_can_pull() {
     hand_out(&bench, "labgob/src/lib.rs", "// earlier");
     bench.write("labgob/src/lib.rs", "// ours");
     git(&bench.at(""), &["commit", "--all", "--message", "Change the kit"]);
-    bench.refuses("handout", &with_git, "you had changed labgob/src/lib.rs");
+    bench.refuses("handout", &with_git, "labgob/src/lib.rs: you had changed it");
     let said = bench.make("handout", &[("GIT", "1"), ("FORCE", "1")]).expect("it is forced");
-    assert!(said.contains("The release is a new commit there, with no solutions"), "{said}");
+    assert!(said.contains("is a new commit in") && said.contains("no solutions"), "{said}");
     assert_eq!(git(&bench.at(""), &["status", "--porcelain"]), "");
     git(&bench.at("../student"), &["pull", "--no-rebase", "--no-edit"]);
     assert_eq!(text(&bench, &format!("../student/{TYPES}")), fixed);

@@ -42,8 +42,8 @@ fn a_conflict_is_named_with_its_difference_until_the_owner_has_the_change() {
     bench.handout.replace(TIMING, "one", "newer");
     let difference = format!("{DIFFERENCES}/{TIMING}.diff");
     for _ in 0..2 {
-        let report =
-            bench.upgrade(&["stays old  raft/src/timing.rs: your changes conflict", &difference]);
+        let line = "stays old  raft/src/timing.rs: could not be updated, because your changes";
+        let report = bench.upgrade(&[line, "conflict", &difference]);
         assert!(!report.contains("up to date"), "{report}");
     }
     bench.tree.replace(TIMING, "mine", "one");
@@ -58,12 +58,12 @@ fn a_conflict_is_named_with_its_difference_until_the_owner_has_the_change() {
 fn a_difference_that_the_owner_has_deleted_is_not_named_again() {
     let bench = begun();
     bench.handout.replace(TIMING, "one", "newer");
-    bench.upgrade(&["Then delete the file that shows it"]);
+    bench.upgrade(&["Then delete each of those files"]);
     // Another clone of the owner's repository has no differences at all.
     std::fs::remove_dir_all(bench.tree.0.join(".before-upgrade")).expect("it exists");
     bench.upgrade(&["stays old  raft/src/timing.rs"]);
     bench.tree.remove(&format!("{DIFFERENCES}/{TIMING}.diff"));
-    bench.upgrade(&["kept       raft/src/timing.rs: you have dealt with"]);
+    bench.upgrade(&["kept       raft/src/timing.rs: your version stays"]);
     bench.upgrade(&["is up to date"]);
     bench.handout.replace(TIMING, "three", "newest");
     bench.upgrade(&["merged     raft/src/timing.rs"]);
@@ -78,7 +78,7 @@ fn only_the_change_that_breaks_the_owners_code_stays_out() {
         bench.tree.append(user, &format!("pub use {library}::types::Term;\n"));
         bench.handout.replace(TYPES, "Term", "Epoch");
         bench.handout.append(RAFT, "pub fn given() {}\n");
-        bench.upgrade(&["raft/src/types.rs: with the kit's change, your code does not compile"]);
+        bench.upgrade(&["types.rs: could not be updated, because your code would not compile"]);
         assert_eq!(bench.tree.text(TYPES), "pub struct Term;\n");
         bench.assert_upgraded(RAFT);
     }
@@ -109,7 +109,7 @@ fn a_crate_that_is_in_the_middle_of_an_edit_waits() {
     let bench = begun();
     bench.tree.append(TIMING, "fn unfinished(");
     bench.handout.append(TYPES, "// newer\n");
-    bench.upgrade(&["raft/src/types.rs: raft does not compile, even without it"]);
+    bench.upgrade(&["types.rs: could not be updated, because your crate raft does not compile"]);
     bench.tree.append(TIMING, ") {}\n");
     bench.upgrade(&["upgraded   raft/src/types.rs"]);
 }
@@ -119,10 +119,10 @@ fn a_finished_part_gets_no_task_and_no_solution() {
     let bench = begun();
     bench.tree.replace(RAFT, "todo!(\"2A: count\")", "1");
     bench.handout.append(TYPES, "pub fn helper() { todo!(\"2A: help\") }\n");
-    bench.upgrade(&["raft/src/types.rs: the kit's change has a task of 2A"]);
+    bench.upgrade(&["stays old  raft/src/types.rs", "would add a task to part 2A"]);
     bench.handout.replace(TYPES, "todo!(\"2A: help\")", "");
     bench.handout.write(GIVEN_PARTS_FILE, "2A\n");
-    bench.upgrade(&["the code of raft: you have begun it, and this version has other parts"]);
+    bench.upgrade(&["stays old  the code of raft", "different parts already solved"]);
     assert_eq!(bench.tree.text(TYPES), "pub struct Term;\n");
 }
 

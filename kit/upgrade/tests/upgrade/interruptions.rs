@@ -46,11 +46,11 @@ fn the_second_run_names_all_edited_files_and_copies_a_later_edit() {
     bench.tree.write(PAGE, "mine, later");
 
     bench.upgrade(&[
-        "The interrupted upgrade is complete",
-        "you had changed Makefile",
-        "you had changed docs/raft.md",
-        "you had changed kit/source.rs",
-        "raft: you had not begun it",
+        "was interrupted, and is now complete",
+        "Makefile: you had changed it",
+        "docs/raft.md: you had changed it",
+        "kit/source.rs: you had changed it",
+        "raft: replaced with the newer skeleton",
         "You changed docs/raft.md during the upgrade",
     ]);
     for path in ["Makefile", PAGE, "kit/source.rs"] {

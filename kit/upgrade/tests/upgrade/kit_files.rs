@@ -37,8 +37,7 @@ fn with_git_both_changes_are_merged_unless_they_conflict_or_are_code() {
     bench.tree.replace("kit/source.rs", "one", "mine");
     bench.handout.replace("kit/source.rs", "three", "newer");
     let before = bench.tree.files();
-    let expected =
-        ["merged     Cargo.toml", "you had changed docs/raft.md", "you had changed kit/source.rs"];
+    let expected = ["merged     Cargo.toml", "replaced   docs/raft.md", "replaced   kit/source.rs"];
     bench.upgrade(&expected);
     let manifest = bench.tree.text("Cargo.toml");
     assert!(manifest.contains("resolver = '2'") && manifest.contains("extra"), "{manifest}");
@@ -55,7 +54,7 @@ fn an_upgrade_after_which_cargo_could_not_load_the_tree_is_refused() {
     let bench = Bench::new();
     add_dependency(&bench);
     bench.handout.append("Cargo.toml", "extra = { path = 'elsewhere' }\n");
-    bench.refuses(&["Cargo could not load", "`extra`", "you and the kit have changed Cargo.toml"]);
+    bench.refuses(&["would not be able to load", "`extra`", "Check Cargo.toml, which both you"]);
 }
 
 #[test]
@@ -89,7 +88,7 @@ fn an_own_file_is_named_if_the_kit_takes_its_place() {
     let bench = Bench::new();
     bench.tree.write("docs/notes.md", "mine");
     bench.handout.write("docs/notes.md", "the kit's");
-    bench.upgrade(&["replaced   your own docs/notes.md"]);
+    bench.upgrade(&["replaced   docs/notes.md: the newer version has a file with this name"]);
     assert_eq!(bench.tree.text(".before-upgrade/1/docs/notes.md"), "mine");
 }
 
@@ -97,5 +96,5 @@ fn an_own_file_is_named_if_the_kit_takes_its_place() {
 fn a_tree_that_cargo_cannot_load_is_not_called_up_to_date() {
     let bench = Bench::new();
     bench.tree.append("raft/Cargo.toml", "[dev-dependencies]\nunknown.workspace = true\n");
-    bench.refuses(&["Cargo could not load", "`unknown`"]);
+    bench.refuses(&["would not be able to load", "`unknown`"]);
 }

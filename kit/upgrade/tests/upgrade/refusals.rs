@@ -6,7 +6,10 @@ use std::os::unix::fs::symlink;
 use upgrade::{Error, Handout, Style};
 
 const OWN_PAGE: &str = "docs/our-rules.md";
-const LOSSES: [&str; 2] = ["docs/our-rules.md: removed", "first_2a: 40 points instead of 50"];
+const LOSSES: [&str; 2] = [
+    "docs/our-rules.md: the newer version removes",
+    "first_2a: this test is worth 40 points instead of 50",
+];
 
 fn of_a_course(origin: Option<&str>) -> Bench {
     let bench = Bench::new();
@@ -48,7 +51,7 @@ fn a_clone_names_the_pages_that_it_replaces_in_a_handout_without_an_origin() {
     bench.tree.append(PAGE, "ours\n");
     bench.tree.record(|record| record.origin = None);
     let report = upgrade_from_clone(&bench).expect("an earlier handout can be upgraded");
-    assert!(report.contains("changes by your course: docs/raft.md"), "{report}");
+    assert!(report.contains("changes that your course made: docs/raft.md"), "{report}");
 }
 
 #[test]
@@ -57,8 +60,9 @@ fn a_clone_of_another_origin_must_not_change_a_page_but_a_handout_may() {
     bench.tree.append(PAGE, "ours\n");
     bench.tree.record(|record| record.origin = Some("theirs".into()));
     let of_clone = upgrade_from_clone(&bench);
-    assert!(matches!(of_clone, Err(Error::Refused(why)) if why.contains("raft.md: another text")));
-    bench.upgrade(&["each replaced file has a copy"]);
+    let loss = "raft.md: the newer version has a different text";
+    assert!(matches!(of_clone, Err(Error::Refused(why)) if why.contains(loss)));
+    bench.upgrade(&["saved a copy of every file that it replaced"]);
     assert!(bench.tree.text(&format!(".before-upgrade/1/{PAGE}")).ends_with("ours\n"));
 }
 
@@ -82,10 +86,12 @@ fn a_downgrade_is_refused_or_named() {
 fn a_handout_upgrades_only_trees_of_its_kind() {
     let bench = Bench::new();
     bench.tree.record(|record| record.style = Some(Style::Bare));
-    bench.refuses(&["is a bare handout, but this is a guided handout"]);
+    bench.refuses(&["is a bare handout, but you ran the command in a guided handout"]);
     bench.tree.write(Solutions::FILE, "");
     bench.tree.record(|_| {});
-    bench.refuses(&["is a guided workspace with solutions, but this is a guided handout"]);
+    bench.refuses(&[
+        "is a guided workspace with solutions, but you ran the command in a guided handout",
+    ]);
 }
 
 #[test]
@@ -102,5 +108,5 @@ fn nothing_is_changed_behind_a_link() {
     bench.handout.append(PAGE, "newer\n");
     std::fs::rename(bench.tree.0.join("docs"), bench.tree.0.join("elsewhere")).expect("writable");
     symlink("elsewhere", bench.tree.0.join("docs")).expect("writable");
-    bench.refuses(&["docs is a link"]);
+    bench.refuses(&["docs is a symbolic link"]);
 }

@@ -28,7 +28,7 @@ fn untouched_files_are_replaced_and_an_edited_one_stays() {
     bench.handout.append(PART_2B, "// newer\n");
     bench.tree.write(PART_2A, "// mine\n");
     for _ in 0..2 {
-        bench.upgrade(&["stays old  raft/src/steps/part_2a.rs: you have changed it"]);
+        bench.upgrade(&["stays old  raft/src/steps/part_2a.rs", "because you have changed it"]);
         assert_eq!(bench.tree.text(PART_2A), "// mine\n");
     }
     for path in [STEPS, PART_2B, "raft/src/steps/part_2c.rs"] {
@@ -51,11 +51,11 @@ fn only_the_file_that_does_not_compile_stays_until_it_does() {
     let bench = begun();
     bench.handout.append(PART_2A, "use crate::given;\n");
     bench.handout.append(PART_2B, "// newer\n");
-    bench.upgrade(&["part_2a.rs, the crate does not compile: unresolved import `crate::given`"]);
+    bench.upgrade(&["not compile with the newer part_2a.rs: unresolved import `crate::given`"]);
     bench.assert_upgraded(PART_2B);
     assert!(!bench.tree.text(PART_2A).contains("given"));
     bench.tree.append(RAFT, "pub fn given() {}\n");
-    bench.upgrade(&["upgraded   the step tests of raft: part_2a.rs"]);
+    bench.upgrade(&["upgraded   the unit tests of raft: updated part_2a.rs"]);
     bench.assert_upgraded(PART_2A);
 }
 
@@ -63,13 +63,13 @@ fn only_the_file_that_does_not_compile_stays_until_it_does() {
 fn a_crate_that_never_had_step_tests_gets_them_once() {
     let bench = with_tests_for_rsm("use crate::submit;\n");
     let before = bench.tree.text(RSM);
-    bench.upgrade(&["the step tests of rsm: added"]);
+    bench.upgrade(&["the unit tests of rsm: added"]);
     bench.assert_upgraded(RSM_STEPS);
     assert_eq!(bench.tree.text(RSM), format!("{before}\n{DECLARATION}"));
 
     bench.tree.remove(RSM_STEPS);
     bench.tree.write(RSM, &before);
-    bench.upgrade(&["the step tests of rsm: the crate does not use them"]);
+    bench.upgrade(&["stays old  the unit tests of rsm", "you seem to have removed them"]);
     assert!(!bench.tree.has(RSM_STEPS));
 }
 
@@ -78,7 +78,7 @@ fn first_step_tests_that_do_not_compile_leave_the_crate_as_it_was() {
     let bench = with_tests_for_rsm("mod part_3r;\n");
     bench.handout.write("rsm/src/steps/part_3r.rs", "use crate::given;\n");
     let before = bench.tree.files();
-    bench.upgrade(&["but some of it stays old", "stays old  the step tests of rsm"]);
+    bench.upgrade(&["some files could not be updated", "stays old  the unit tests of rsm"]);
     let mut after = bench.tree.files();
     after.retain(|path, _| !path.starts_with(".before-upgrade"));
     assert!(after == before, "a file has changed");
@@ -93,7 +93,7 @@ fn a_tree_without_hashes_does_not_get_deleted_step_tests_back() {
     for path in [STEPS, PART_2A, PART_2B] {
         bench.tree.remove(path);
     }
-    bench.upgrade(&["the step tests of raft: the crate does not use them"]);
+    bench.upgrade(&["stays old  the unit tests of raft", "you seem to have removed them"]);
     assert!(!bench.tree.has(STEPS));
     bench.assert_upgraded(RSM_STEPS);
 }
