@@ -2,11 +2,16 @@
 //! the names of the tests in Go. Our own names always come first, so these functions are for words
 //! that name nothing here.
 
-use crate::{Course, SortedMap, Test, edition};
+use crate::{Course, Part, SortedMap, Test, edition};
 
 /// Returns our part or lab for MIT's name, even if we use that name for something else.
 pub fn meaning_at_mit(name: &str) -> Option<&'static str> {
     look_up(&edition().outline.mit_names, name)
+}
+
+/// Returns our part for MIT's name of 2024, if MIT has since given that name to another part.
+pub fn older_meaning_at_mit(name: &str) -> Option<&'static str> {
+    look_up(&edition().outline.older_mit_names, name)
 }
 
 /// Returns our part for another name of exactly that part: "2A" for "PartA", "part-a" and "A", and
@@ -21,6 +26,24 @@ impl Course {
     /// Finds a test by its name in Go, such as `TestInitialElection3A`, or by our name with another
     /// name of the part, such as `initial_election_3a`.
     pub fn test_by_other_name(&self, word: &str) -> Option<&Test> {
+        match self.ranked_by_other_name(word)[..] {
+            [(one, ..), (other, ..), ..] if one == other => None,
+            [(_, _, test), ..] => Some(test),
+            [] => None,
+        }
+    }
+
+    /// Returns every test that such a name may mean. If [`Course::test_by_other_name`] chooses one
+    /// of them, that is the first.
+    pub fn tests_by_other_name(&self, word: &str) -> Vec<(&Part, &Test)> {
+        let ranked = self.ranked_by_other_name(word).into_iter();
+        let reused = reused_names().filter(|(in_go, _)| simplified(in_go) == simplified(word));
+        let reused = reused.filter_map(|(_, ours)| self.test(ours));
+        ranked.map(|(_, part, test)| (part, test)).chain(reused).collect()
+    }
+
+    /// Returns the tests that fit, each with its rank. The likeliest has the lowest, and is first.
+    fn ranked_by_other_name(&self, word: &str) -> Vec<(usize, &Part, &Test)> {
         let name = simplified(word);
         let in_go = name.strip_prefix("test");
         let name = in_go.unwrap_or(&name);
@@ -36,7 +59,7 @@ impl Course {
                 ending => {
                     // Without "Test", this would be our own name, misspelled.
                     let own = in_go.map(|_| ending);
-                    let older = look_up(&edition().outline.older_mit_names, ending);
+                    let older = older_meaning_at_mit(ending);
                     let meanings = [own, meaning_at_mit(ending), older, our_part(ending)];
                     meanings.into_iter().position(|meaning| {
                         meaning.is_some_and(|it| {
@@ -45,14 +68,11 @@ impl Course {
                     })
                 }
             };
-            Some((rank?, test))
+            Some((rank?, part, test))
         });
-        let mut ranked: Vec<(usize, &Test)> = ranked.collect();
-        ranked.sort_by_key(|(rank, _)| *rank);
-        match ranked[..] {
-            [(one, _), (other, _), ..] if one == other => None,
-            _ => Some(ranked.first()?.1),
-        }
+        let mut ranked: Vec<(usize, &Part, &Test)> = ranked.collect();
+        ranked.sort_by_key(|(rank, ..)| *rank);
+        ranked
     }
 }
 
@@ -68,6 +88,12 @@ impl Test {
         };
         format!("Test{subject}{}", part.to_uppercase())
     }
+}
+
+/// Returns the names in Go that MIT has given to a second test, each with our name for that test.
+fn reused_names() -> impl Iterator<Item = (&'static str, &'static str)> {
+    let lines = include_str!("other_names/reused.txt").lines();
+    lines.filter(|line| !line.starts_with('#')).filter_map(|line| line.split_once(' '))
 }
 
 fn look_up(table: &'static SortedMap<String, String>, name: &str) -> Option<&'static str> {

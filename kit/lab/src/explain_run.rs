@@ -4,12 +4,14 @@
 use crate::arguments::ExplainArguments;
 use crate::exit::CommandError;
 use crate::findings::KeptRun;
+use crate::select::check_known;
 use course::Course;
 use serde_json::json;
 use std::path::Path;
 
 pub fn json(course: &Course, arguments: &ExplainArguments) -> Result<String, CommandError> {
     let ExplainArguments { folder, test, sources } = arguments;
+    check_known(course, test.as_slice())?;
     let missing = || format!("{} is not the folder of a kept run", folder.display());
     let mut kept = KeptRun::in_folder(folder).ok_or_else(missing)?;
     if let Some(sources) = sources {

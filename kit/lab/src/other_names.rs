@@ -2,9 +2,9 @@
 //! means one thing here and another at MIT, ours counts, and a notice may point to the other.
 
 use crate::progress::{Last, Progress};
-use crate::select::{is_known, usual_parts};
+use crate::select::{is_known, notice_of_choice, usual_parts};
 use crate::tasks::open;
-use course::{Course, Part, SortedSet, Test, meaning_at_mit, our_part, root};
+use course::{Course, Part, SortedSet, Test, meaning_at_mit, older_meaning_at_mit, our_part, root};
 
 /// Translates the words that name parts or tests. The notices go to standard error, to keep them
 /// out of the results.
@@ -45,7 +45,8 @@ fn replace(course: &Course, word: &mut String) -> Result<Option<String>, String>
     let (ours, notice) = if let Some(part) = our_part(name) {
         (format!("{prefix}{part}"), format!("{name} is {} here", described(course, part)))
     } else if let Some(test) = course.test_by_other_name(word) {
-        (test.name.clone(), format!("{word} is {} here", test.name))
+        let plain = || format!("{word} is {} here", test.name);
+        (test.name.clone(), notice_of_choice(course, word).unwrap_or_else(plain))
     } else if let Some(lab) = meaning_at_mit(name).filter(|_| course.parts_named(name).is_empty()) {
         let parts = course.parts_named(lab).into_iter().map(|part| described(course, &part.name));
         let parts = parts.collect::<Vec<_>>().join(" or ");
@@ -97,7 +98,13 @@ fn collision(
     let has_passed = course.parts_named(name).iter().any(|it| standing.passed.contains(&it.name));
     (!has_passed && standing.current_lab(course) == Some(lab)).then(|| {
         let (ours, theirs) = (described(course, name), described(course, theirs));
-        format!("this is our {ours}; MIT's {} is our {theirs}", name.to_uppercase())
+        let notice = format!("this is our {ours}; MIT's {} is our {theirs}", name.to_uppercase());
+        match older_meaning_at_mit(name) {
+            Some(older) => {
+                format!("{notice} since 2025, and was our {} in 2024", described(course, older))
+            }
+            None => notice,
+        }
     })
 }
 
@@ -125,4 +132,15 @@ fn a_colliding_name_points_to_the_other_part_only_while_that_is_the_likely_one()
     assert_eq!(pointing("2D", "3A 4A 5A"), "4A 4B");
     assert_eq!(pointing("3B", "4A 5A"), "5A");
     assert_eq!(pointing("4B", "5A"), "");
+}
+
+#[test]
+fn a_name_that_mit_has_moved_points_to_the_parts_of_both_years() {
+    let passed = || [String::from("2D")].into_iter().collect();
+    let standing = |_: &Course| Standing { passed: passed(), open: SortedSet::new() };
+    let notice = collision(&Course::load(), "4A", standing).expect("Lab 3 is next");
+    assert!(
+        notice.contains("3R (replicated state machine) since 2025, and was our 3A"),
+        "{notice}"
+    );
 }

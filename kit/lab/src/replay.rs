@@ -23,7 +23,7 @@ use crate::run::profile::{Profile, WHY_REPEATS_ARE_OPTIMIZED};
 use crate::run::results::Results;
 use crate::run::runner::Runner;
 use crate::run::simulate::LoggedRun;
-use crate::select::{SelectedTest, select};
+use crate::select::{SelectedTest, check_known, select};
 use crate::session::Session;
 use crate::test::test;
 use crate::text::{after, counted, labelled, short, without_controls};
@@ -235,6 +235,7 @@ pub fn with_choices(
     if arguments.selectors.iter().any(|given| !header.test.starts_with(given.as_str()))
         || arguments.request.seeds.as_ref().is_some_and(is_other)
     {
+        check_known(course, &arguments.selectors)?;
         let ChoicesHeader { test, seed, .. } = &header;
         let file = file.display();
         let message = "leave out TEST and SEED";

@@ -110,6 +110,35 @@ pub fn is_known(course: &Course, word: &str) -> bool {
     !tests_named_by(course, word).is_empty()
 }
 
+/// Refuses a word that selects no test, with a suggestion, as [`select`] does.
+pub fn check_known(course: &Course, words: &[String]) -> Result<(), CommandError> {
+    match words.iter().find(|word| !is_known(course, word)) {
+        Some(word) => Err(unknown_word_error(course, Some(word))),
+        None => Ok(()),
+    }
+}
+
+/// If a name from Go fits several tests, says which one is chosen, and how to get the others.
+pub fn notice_of_choice(course: &Course, word: &str) -> Option<String> {
+    course.test_by_other_name(word)?;
+    let fitting = course.tests_by_other_name(word);
+    let [(part, chosen), others @ ..] = &fitting[..] else { return None };
+    let described = |part: &Part| format!("{} ({})", part.name, part.title);
+    let mut notice = format!("{word} fits several tests, and the command chose {}", chosen.name);
+    notice += &format!(" in {}", described(part));
+    for (part, test) in others {
+        notice += &format!("\n  for the test in {}, write {} instead", described(part), test.name);
+    }
+    (!others.is_empty()).then_some(notice)
+}
+
+/// Returns the scenario whose file a word names, such as `late` for `scenarios/late.txt`.
+pub fn scenario_of_file<'c>(course: &'c Course, word: &str) -> Option<&'c str> {
+    let name = word.strip_suffix(".txt")?.rsplit(['/', '\\']).next()?;
+    let (_, test) = course.test(name)?;
+    test.scenario.as_ref().map(|_| test.name.as_str())
+}
+
 fn names(course: &Course) -> impl Iterator<Item = &str> {
     course.tests().map(|(_, test)| test.name.as_str())
 }
@@ -144,6 +173,9 @@ const MIN_SIMILARITY: f64 = 0.8;
 /// Returns a suggestion for a word that is not valid. If only one test name contains the word, this
 /// is that name. Otherwise, it is the most similar valid word, if any is similar enough.
 fn suggestion<'c>(course: &'c Course, word: &str) -> Option<&'c str> {
+    if let Some(scenario) = scenario_of_file(course, word) {
+        return Some(scenario);
+    }
     let word = word.to_lowercase();
     let containing = fitting_names(course, |name| word.len() >= 3 && name.contains(&word));
     if let [only] = containing[..] {
@@ -169,6 +201,12 @@ fn missing_hunt(course: &Course, word: &str) -> Option<String> {
 fn unknown_word_error(course: &Course, word: Option<&str>) -> CommandError {
     if let Some(problem) = word.and_then(|word| missing_hunt(course, word)) {
         return problem.into();
+    }
+    if let Some(word) = word
+        && let fitting @ [_, _, ..] = &course.tests_by_other_name(word)[..]
+    {
+        let names: Vec<&str> = fitting.iter().map(|(_, test)| test.name.as_str()).collect();
+        return format!("{word} fits several tests; name one of them: {}", names.join(" ")).into();
     }
     let with_prefix = |word| fitting_names(course, |name| name.starts_with(word));
     let problem = match word {
@@ -199,4 +237,28 @@ fn a_part_on_request_changes_no_shortened_name() {
         assert_eq!(tests_named_by(&course, word), tests_named_by(&without, word), "{word}");
     }
     assert_eq!(tests_named_by(&course, "early_exit"), ["early_exit_1a"]);
+}
+
+#[test]
+fn a_name_from_go_that_fits_several_tests_names_them_all() {
+    let course = Course::load();
+    let expected = "TestBasic4A fits several tests, and the command chose basic_4a in 4A (the \
+                    shard controller)\n  for the test in 3A (key/value service without \
+                    snapshots), write basic_3a instead";
+    assert_eq!(notice_of_choice(&course, "TestBasic4A").as_deref(), Some(expected));
+    for word in ["TestRejoin3B", "TestSpeed", "zzz"] {
+        assert_eq!(notice_of_choice(&course, word), None, "{word}");
+    }
+    let tie = unknown_word_error(&course, Some("TestSpeed")).message;
+    assert_eq!(tie, "TestSpeed fits several tests; name one of them: speed_3a speed_3b");
+}
+
+#[test]
+fn a_misspelled_scenario_and_its_file_lead_to_that_scenario() {
+    let mut course = Course::load();
+    let names = ["late-request", "late-vote"];
+    course.add_scenarios("2B", names.map(|name| (name.into(), name.into())).into());
+    for word in ["late-requst", "laterequest", "Late-Request", "scenarios/late-request.txt"] {
+        assert_eq!(suggestion(&course, word), Some("late-request"), "{word}");
+    }
 }

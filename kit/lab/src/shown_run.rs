@@ -10,7 +10,7 @@ use crate::progress::Progress;
 use crate::replay::{replay_and_keep, simulate_and_keep};
 use crate::run::artifacts::RECORD_FILE;
 use crate::run::origin::Origin;
-use crate::select::{is_known, select};
+use crate::select::{is_known, notice_of_choice, scenario_of_file, select};
 use course::{Course, MAKE, Mode, RecordFile, Run, RunVerdict, Seeds, TestRequest};
 use std::path::{Path, PathBuf};
 
@@ -76,15 +76,22 @@ fn find_kept(course: &Course, shown: &ShownRun) -> Result<PathBuf, CommandError>
         (Some(name), _) => name.to_string_lossy().into_owned(),
     };
     let ours = course.test_by_other_name(&word).filter(|_| !is_known(course, &word));
+    let notice = ours.and_then(|_| notice_of_choice(course, &word));
     let word = ours.map_or(word, |test| test.name.clone());
-    // A word that names neither a file nor a test is reported as a missing file.
     let tests = select(course, std::slice::from_ref(&word));
-    if let (Some(path), None) = (name, seed)
-        && (path.exists() || tests.is_err())
-    {
-        return Ok(path.clone());
+    if let (Some(path), None) = (name, seed) {
+        match &tests {
+            _ if path.exists() => return Ok(path.clone()),
+            Ok(_) => {}
+            // The command reports the missing file, or reads standard input.
+            Err(_) if is_meant_as_file(course, &word) => return Ok(path.clone()),
+            Err(error) => {
+                return Err(format!("{word}: no such file or folder, and {}", error.message).into());
+            }
+        }
     }
     let tests = tests?;
+    notice.iter().for_each(|notice| eprintln!("NOTICE: {notice}"));
     let [only] = tests.as_slice() else {
         let (count, first) = (tests.len(), &tests[0].test.name);
         return Err(format!("{word} names {count} tests: name one, such as {first}").into());
@@ -95,6 +102,11 @@ fn find_kept(course: &Course, shown: &ShownRun) -> Result<PathBuf, CommandError>
         None => kept_runs::newest(test, "log.txt").map(|log| log.with_file_name("")),
     };
     kept.map_or_else(|| simulate(course, shown, test, seed.unwrap_or(0)), Ok)
+}
+
+/// Whether a word looks like a path, and not like the misspelled name of a test or a scenario.
+fn is_meant_as_file(course: &Course, word: &str) -> bool {
+    word == "-" || (word.contains(['.', '/', '\\']) && scenario_of_file(course, word).is_none())
 }
 
 fn simulate(

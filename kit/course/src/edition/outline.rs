@@ -28,7 +28,8 @@ pub struct Outline {
     /// MIT's present labs and parts, each with ours, if the names differ.
     #[serde(default)]
     pub(crate) mit_names: SortedMap<String, String>,
-    /// MIT's earlier names of parts. They matter only at the end of a test's name.
+    /// MIT's names of 2024 that now mean another part. They select something only at the end of a
+    /// test's name.
     #[serde(default)]
     pub(crate) older_mit_names: SortedMap<String, String>,
 }

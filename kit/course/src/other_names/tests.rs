@@ -1,7 +1,7 @@
 //! Each free name leads to one part or test of ours, and no other word does.
 
-use super::our_part;
-use crate::Course;
+use super::{our_part, reused_names};
+use crate::{Course, Edition, root};
 
 #[test]
 fn the_tables_name_what_the_course_has() {
@@ -49,5 +49,32 @@ fn a_test_is_found_by_its_name_in_go() {
     }
     for name in ["", "Test", "TestSpeed", "TestLeaderFailure4A", "TestRejoin2C", "snapshot"] {
         assert_eq!(find(name), None, "{name}");
+    }
+}
+
+#[test]
+fn a_name_that_fits_several_tests_lists_the_chosen_one_first() {
+    let course = Course::load();
+    for (name, expected) in [
+        ("TestBasic4A", &["basic_4a", "basic_3a"][..]),
+        ("TestBasic", &["basic_4a", "basic_3a"]),
+        ("TestSpeed4B", &["speed_3a", "speed_3b"]),
+        ("TestConcurrent4A", &["concurrent_3a", "concurrent_submits_3r"]),
+        ("TestConcurrent3", &["concurrent_3a", "concurrent3_4b"]),
+        ("TestUnreliable3", &["unreliable_3a", "unreliable3_4b"]),
+        ("TestRejoin3B", &["rejoin_2b"]),
+    ] {
+        let fitting = course.tests_by_other_name(name);
+        assert_eq!(Vec::from_iter(fitting.iter().map(|(_, test)| &test.name)), expected, "{name}");
+        assert_eq!(course.test_by_other_name(name).map(|test| &*test.name), Some(expected[0]));
+    }
+}
+
+#[test]
+fn each_reused_name_belongs_to_a_test_of_one_edition() {
+    let editions = Edition::all(root()).expect("the tables are valid");
+    for (_, ours) in reused_names() {
+        let with_test = editions.iter().filter(|edition| edition.course.test(ours).is_some());
+        assert_eq!(with_test.count(), 1, "{ours}");
     }
 }

@@ -13,7 +13,7 @@ use crate::run::artifacts::{LOG_FILE, RECORD_FILE};
 use crate::run::profile::Profile;
 use crate::run::results::Results;
 use crate::run::simulate::LoggedRun;
-use crate::select::{SelectedTest, select};
+use crate::select::{SelectedTest, check_known, select};
 use crate::session::{BuildOutput, Session};
 use crate::text::{labelled, short};
 use course::{Course, Mode, RecordFile, RecordHeader, Run, RunRecord, RunVerdict, Seeds};
@@ -73,6 +73,7 @@ fn arguments_for(
             format!("{file} is a record of {test}, a test that this workspace lacks").into()
         );
     }
+    check_known(course, &given.selectors)?;
     let is_other_test = |words: &[String]| {
         !select(course, words).is_ok_and(|tests| tests.iter().any(|it| it.test.name == *test))
     };

@@ -20,7 +20,8 @@ fn each_of_mits_tests_has_a_counterpart_under_its_own_name() {
     let names: Vec<&str> = list.lines().filter(|line| line.starts_with("Test")).collect();
     let said = lab("2026", &[&["test"], &names[..]].concat(), "");
     let notices = said.lines().filter_map(|line| line.strip_suffix(" here")?.split_once(" is "));
-    let found: BTreeSet<&str> = notices.map(|(_, ours)| ours).collect();
+    let chosen = said.lines().filter_map(|line| line.split_once(" chose ")?.1.split(' ').next());
+    let found: BTreeSet<&str> = notices.map(|(_, ours)| ours).chain(chosen).collect();
     assert_eq!((names.len(), found.len()), (98, 98), "{said}");
 }
 
@@ -35,6 +36,12 @@ fn a_command_has_the_names_of_its_edition_or_says_what_that_lacks() {
         ("2026", "make mr RUN", "-run Rejoin", "no test of 1A matches Rejoin"),
         ("2026", "hunt 1A", "", "1A has no hunt; `make stress-beyond-1A"),
         ("2026", "make kvsrv1 RUN", "-run Test.*Put", "RUN does not support patterns"),
+        ("2026", "hint TestBasic4A", "", "chose basic_4a in 4A"),
+        ("2026", "hint TestBasic4A", "", "write basic_4b instead"),
+        ("2026", "hint TestSpeed4B", "", "write speed_4c instead"),
+        ("2026", "hint TestJoinLeave", "", "TestJoinLeave is join_leave_5b here"),
+        ("2026", "hint TestSpeed", "", "name one of them: speed_4b speed_4c"),
+        ("2026", "picture lesson-lock-mabye", "", "did you mean lesson-lock-maybe?"),
         ("2026", "--version", "", ", edition 2026"),
         ("../editions/2026", "make list EDITION", "", "the editions are 2023 (the default), 2026"),
         ("enterprise", "make list", "", "2A  leader election"),
