@@ -3,71 +3,49 @@
 //! of rules decides how many points the results are worth. If a submission hangs or does not
 //! compile, its grade says so, and the next one is graded. If the kit or the machine is at fault,
 //! the submission has no points, which differs from 0 points.
+//!
+//! The data passes through `uploads`, `students`, `testing` and `results`, in this order.
 
-mod answers;
 pub mod appeal;
-mod class;
-mod class_export;
-mod class_table;
-mod comparison;
-mod compile_errors;
-mod compiler_output;
-mod corrections;
-mod evidence;
-mod feedback;
-mod files;
-mod fingerprint;
-mod forbidden_code;
-mod formats;
-mod gradebook;
-mod grader;
-mod gradescope;
-pub(crate) mod limits;
-mod machine_paths;
-mod name_encoding;
-mod origin;
-mod own_files;
-mod people;
-mod profile;
-pub mod public_code;
-mod records;
-mod restricted_handout;
-mod roster;
-mod rows;
+mod copies;
+mod results;
 mod rules;
 #[cfg(test)]
 mod sample;
 mod sanitize;
-mod saved_grades;
-mod sheet;
 mod spreadsheet;
-mod submission;
-mod tables;
-mod tester;
-mod upload_names;
+mod students;
+mod testing;
 mod uploads;
+
+pub use copies::public_code;
+pub(crate) use testing::limits;
 
 use crate::folder_lock::FolderLock;
 use crate::work_tree::target_directory;
-use corrections::Corrections;
+use copies::comparison;
 use course::Course;
-use gradebook::Gradebook;
-use grader::{Graded, Grader};
 use handout::files::normalize;
 use handout::problem::Problem;
 use handout::through::Through;
 use limits::TestLimits;
-use restricted_handout::{kit_hash, restricted_handout};
-use roster::Roster;
-use rows::{Assigned, RowFinder};
+use results::corrections::Corrections;
+use results::gradebook::Gradebook;
+use results::sheet::Grade;
+use results::tables::Tables;
+use results::{own_files, saved_grades};
 use rules::GradingRules;
 use sanitize::escape_control_characters;
-use sheet::Grade;
 use std::env;
 use std::num::NonZeroUsize;
 use std::path::{self, Path, PathBuf};
-use tables::Tables;
-use tester::Setup;
+use students::roster::Roster;
+use students::rows::{self, Assigned, RowFinder};
+use testing::grader::{Graded, Grader};
+use testing::profile;
+use testing::restricted_handout::{kit_hash, restricted_handout};
+use testing::tester::Setup;
+use uploads::class;
 
 #[derive(Debug, Default)]
 pub struct Arguments {

@@ -1,15 +1,17 @@
 //! `staff appeal`: replays a run that cost a student points, on the code that was graded. It
 //! changes no grade.
 
-use crate::grade::evidence::{Evidence, FailedRun};
-use crate::grade::limits::TestLimits;
-use crate::grade::restricted_handout::{kit_hash, restricted_handout};
-use crate::grade::rows::{Row, RowFinder};
+use crate::grade::results::saved_grades;
+use crate::grade::results::sheet::{Grade, PartGrade};
 use crate::grade::rules::GradingRules;
 use crate::grade::sanitize::{escape_control_characters, one_line};
-use crate::grade::sheet::{Grade, PartGrade};
-use crate::grade::tester::{Setup, Tester, folder_of_worker};
-use crate::grade::{output_folder, print_notice, records, saved_grades};
+use crate::grade::students::rows::{Row, RowFinder};
+use crate::grade::testing::evidence::{Evidence, FailedRun};
+use crate::grade::testing::limits::TestLimits;
+use crate::grade::testing::records;
+use crate::grade::testing::restricted_handout::{kit_hash, restricted_handout};
+use crate::grade::testing::tester::{Setup, Tester, folder_of_worker};
+use crate::grade::{output_folder, print_notice};
 use crate::work_tree::Profile;
 use course::{Course, Mode};
 use handout::problem::Problem;

@@ -1,7 +1,7 @@
 //! Reads a table as spreadsheets save it, and writes one that they can open. Every cell is text, so
 //! an id keeps its leading zeros.
 
-use crate::grade::name_encoding::decode_chinese_name;
+use crate::grade::uploads::name_encoding::decode_chinese_name;
 use encoding_rs::{Encoding, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use handout::files::about;
 use std::fs;

@@ -1,0 +1,67 @@
+//! Prepares the staff's look for copied code: exports the graded sources for a tool that compares
+//! them, and names the files that are public.
+
+use crate::grade::copies::public_code::{MIN_SOLVED_TOKENS, PublicCode};
+use crate::grade::students::rows::Work;
+use crate::work_tree::remove;
+use course::{Course, Part};
+use handout::files::write_file;
+use handout::through::Through;
+use handout::tree::Tree;
+use std::collections::BTreeSet;
+use std::path::Path;
+
+/// No submission has a hidden name.
+const FOLDER: &str = ".sources";
+
+const ADVICE: &str = "public code changes no points, and no student's file mentions it. If your \
+                      handout contained it, grade with the handout's THROUGH";
+
+/// Exports the crates that these parts use, and returns the notices about them.
+pub fn prepare(
+    works: &[Work],
+    course: &Course,
+    parts: &[&Part],
+    handed_out: &Through,
+    out: &Path,
+) -> Result<Vec<String>, String> {
+    let folder = out.join(FOLDER);
+    let crates: BTreeSet<&str> = parts.iter().flat_map(|part| part.student_crates()).collect();
+    let mut public = None;
+    let mut notices = Vec::new();
+    for Work { handed_in, rows } in works {
+        let Ok(mut sources) = handed_in.submission().map(|it| it.sources) else { continue };
+        sources.retain(|path, _| crates.iter().any(|name| path.starts_with(name)));
+        export(&folder.join("students").join(&rows[0].name), &crates, &sources)?;
+        // The members of a team would look like copies of each other.
+        for row in &rows[1..] {
+            export(&folder.join("students").join(&row.name), &crates, &Tree::new())?;
+        }
+        // Collecting the public code takes seconds, so it waits for a file that could be a copy.
+        if public.is_none() && sources.values().any(|text| text.len() >= MIN_SOLVED_TOKENS) {
+            public = Some(PublicCode::collect(course, handed_out)?);
+        }
+        if let Some(found) = public.as_mut().and_then(|public| public.find_in(&sources)) {
+            let names: Vec<&str> = rows.iter().map(|row| row.name.as_str()).collect();
+            notices.push(format!("{} handed in {found}", names.join(" and ")));
+        }
+    }
+    for (name, sources) in public.into_iter().flat_map(|public| public.folders) {
+        let sources = sources.into_iter().map(|(path, text)| (path, text.into_bytes())).collect();
+        export(&folder.join(name), &crates, &sources)?;
+    }
+    if !notices.is_empty() {
+        notices.push(ADVICE.to_owned());
+    }
+    Ok(notices)
+}
+
+/// Replaces these crates in a folder. Those of earlier deadlines stay.
+fn export(folder: &Path, crates: &BTreeSet<&str>, sources: &Tree) -> Result<(), String> {
+    for name in crates {
+        remove(&folder.join(name))?;
+        let mut files = sources.iter().filter(|(path, _)| path.starts_with(name));
+        files.try_for_each(|(path, text)| write_file(&folder.join(path), text))?;
+    }
+    Ok(())
+}

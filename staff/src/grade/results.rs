@@ -1,0 +1,12 @@
+//! Writes the results. [`sheet`] turns verdicts into points, [`saved_grades`] stores them for each
+//! student, and [`tables`] writes the files for the whole class.
+
+pub mod class_table;
+pub mod corrections;
+mod feedback;
+pub mod formats;
+pub mod gradebook;
+pub mod own_files;
+pub mod saved_grades;
+pub mod sheet;
+pub mod tables;

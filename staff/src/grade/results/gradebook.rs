@@ -1,0 +1,180 @@
+//! Fills the points into a roster, so that the service that exported it can import it again.
+
+use crate::grade::results::formats::format_points;
+use crate::grade::results::sheet::Grade;
+use crate::grade::spreadsheet::{BYTE_ORDER_MARK, Table, letters, number};
+use crate::grade::students::people::words;
+use crate::grade::students::roster::{POINTS_POSSIBLE, Roster};
+use crate::grade::uploads::upload_names::{Service, is_number};
+use course::Part;
+
+pub const GRADEBOOK_FILE: &str = "gradebook.csv";
+
+const POINTS: &[&str] = &["points", "Grade", "Score", "Bewertung", "成绩"];
+const MAXIMUM: &[&str] = &["Maximum grade", "Bestwertung", "最高分", "最高成绩"];
+
+/// Canvas's mark for a student who is excused from an assignment.
+const EXCUSED: &str = "EX";
+
+pub struct Gradebook<'g> {
+    roster: &'g Roster,
+    /// The roster, with a column for the points if it had none.
+    table: Table,
+    /// Each of these columns gets the sum of its parts.
+    columns: Vec<(usize, Vec<&'g Part>)>,
+}
+
+impl<'g> Gradebook<'g> {
+    /// Chooses the columns for these parts. `heading` is the one that the staff have named.
+    pub fn new(
+        roster: &'g Roster,
+        parts: &[&'g Part],
+        heading: Option<&str>,
+    ) -> Result<Gradebook<'g>, String> {
+        let mut table = roster.table.clone();
+        let open = open_columns(roster);
+        if let Some(columns) = columns_of_parts(&table, &open, parts).filter(|_| heading.is_none())
+        {
+            return Ok(Gradebook { roster, table, columns });
+        }
+        let mut fitting = open.clone();
+        if heading.is_some() || roster.service != Some(Service::Canvas) {
+            let wanted = if heading.is_some() { heading.as_slice() } else { POINTS };
+            fitting.retain(|it| wanted.iter().any(|name| is_called(&table.headings[*it], name)));
+        } else {
+            fitting.retain(|it| open.len() == 1 && !names_other_work(&table.headings[*it], parts));
+        }
+        let column = match fitting[..] {
+            [only] => only,
+            [] if roster.service.is_none() => {
+                table.headings.push(heading.unwrap_or(POINTS[0]).to_owned());
+                table.rows.iter_mut().for_each(|row| row.push(String::new()));
+                table.headings.len() - 1
+            }
+            _ if open.is_empty() => {
+                return Err(String::from(
+                    "the roster has no assignment: publish one in Canvas, and export it again. In \
+                     a table of your own, call the first column `name`",
+                ));
+            }
+            _ => {
+                let headings: Vec<&String> = open.iter().map(|it| &table.headings[*it]).collect();
+                return Err(format!(
+                    "the roster's column for the points is not clear: set COLUMN to one of \
+                     {headings:?}"
+                ));
+            }
+        };
+        Ok(Gradebook { roster, table, columns: vec![(column, parts.to_vec())] })
+    }
+
+    /// Says which column gets which parts, and warns if the service expects another maximum.
+    pub fn notices(&self, points_for: impl Fn(&Part) -> f64) -> Vec<String> {
+        let notice = |(column, parts): &(usize, Vec<&Part>)| {
+            let heading = &self.table.headings[*column];
+            let names = Vec::from_iter(parts.iter().map(|part| part.name.as_str())).join(" + ");
+            let mut text = format!("the column {heading:?} of {GRADEBOOK_FILE} gets {names}");
+            let ours: f64 = parts.iter().map(|part| points_for(part)).sum();
+            if let Some(theirs) = self.maximum(*column).filter(|theirs| *theirs != ours) {
+                text += &format!(
+                    ". That is up to {ours} points, but the assignment's maximum is {theirs}: \
+                     change it before you import the file"
+                );
+            }
+            text
+        };
+        self.columns.iter().map(notice).collect()
+    }
+
+    pub fn is_of_service(&self) -> bool {
+        self.roster.service.is_some()
+    }
+
+    fn maximum(&self, column: usize) -> Option<f64> {
+        let mut rows = self.table.rows.iter();
+        match self.table.column(MAXIMUM) {
+            Some(maximum) => rows.find_map(|row| number(&row[maximum])),
+            None => number(&rows.find(|row| row[0].trim() == POINTS_POSSIBLE)?[column]),
+        }
+    }
+
+    /// Returns the file. `grades` is in the order of the roster's students. If the points are not
+    /// known, a cell stays as it is.
+    pub fn filled(&self, grades: &[&Grade]) -> Result<String, String> {
+        let mut table = self.table.clone();
+        let is_plain = !self.is_of_service();
+        if !is_plain {
+            table.separator = b',';
+        }
+        let decimal_mark = if table.separator == b';' { "," } else { "." };
+        for (row, grade) in self.roster.rows.iter().zip(grades) {
+            for (column, parts) in &self.columns {
+                let points = parts.iter().map(|part| grade.part(&part.name)?.score);
+                let cell = &mut table.rows[*row][*column];
+                if let Some(sum) = points.sum::<Option<f64>>()
+                    && !cell.trim().eq_ignore_ascii_case(EXCUSED)
+                {
+                    *cell = format_points(sum).replace('.', decimal_mark);
+                }
+            }
+        }
+        // Canvas would read the mark as part of the first heading.
+        Ok(format!("{}{}", if is_plain { BYTE_ORDER_MARK } else { "" }, table.to_csv()?))
+    }
+}
+
+/// Returns the columns that may take points. In Canvas, these are the assignments.
+fn open_columns(roster: &Roster) -> Vec<usize> {
+    let headings = &roster.table.headings;
+    let mut columns: Vec<usize> = (0..headings.len()).collect();
+    columns.retain(|column| !roster.identifying_columns.contains(column));
+    if roster.service == Some(Service::Canvas) {
+        let section = roster.table.column(&["Section"]);
+        columns.retain(|it| Some(*it) > section);
+        let is_assignment = |it: &usize| title(&headings[*it]) != headings[*it].trim();
+        // A table that was made by hand may lack the numbers of the assignments.
+        if columns.len() > 1 {
+            columns.retain(is_assignment);
+        }
+    }
+    columns
+}
+
+/// Returns a column for each part, if exactly one heading names it: `Lab 2A (101)`.
+fn columns_of_parts<'p>(
+    table: &Table,
+    open: &[usize],
+    parts: &[&'p Part],
+) -> Option<Vec<(usize, Vec<&'p Part>)>> {
+    let of_part = |part: &&'p Part| {
+        let names = ["", "Lab", "Part"].map(|word| format!("{word} {}", part.name));
+        let names_it =
+            |it: &&usize| names.iter().any(|name| is_called(&table.headings[**it], name));
+        match Vec::from_iter(open.iter().filter(names_it))[..] {
+            [only] => Some((*only, vec![*part])),
+            _ => None,
+        }
+    };
+    parts.iter().map(of_part).collect()
+}
+
+/// Whether a heading has the number of another lab or part.
+fn names_other_work(heading: &str, parts: &[&Part]) -> bool {
+    let is_ours = |word: &str| {
+        let word = word.to_uppercase();
+        let number = word.trim_start_matches("LAB").trim_start_matches("PART");
+        parts.iter().any(|part| part.name.starts_with(number) || word.ends_with(&part.name))
+    };
+    let is_numbered = |word: &&str| word.contains(|it: char| it.is_ascii_digit());
+    !words(title(heading)).into_iter().filter(is_numbered).all(is_ours)
+}
+
+fn is_called(heading: &str, name: &str) -> bool {
+    words(heading) == words(name) || letters(title(heading)) == letters(name)
+}
+
+/// Returns a heading without the number that Canvas adds to an assignment.
+fn title(heading: &str) -> &str {
+    let numbered = heading.trim().strip_suffix(')').and_then(|rest| rest.rsplit_once(" ("));
+    numbered.filter(|(_, id)| is_number(id)).map_or(heading.trim(), |(title, _)| title)
+}

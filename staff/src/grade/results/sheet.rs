@@ -1,0 +1,364 @@
+//! The grade of a submission: points for the parts and their tests, and the reasons for lost
+//! points.
+
+mod merge;
+
+use crate::grade::rules::{GradingRules, ScoringUnit};
+use crate::grade::sanitize::{self, escape_control_characters, mask_seeds, one_line};
+use crate::grade::students::people::Person;
+use crate::grade::uploads::origin::Origin;
+use crate::results::{Results, has_passed};
+use course::{Course, Part, Run, RunVerdict, Test};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// The reason of a part that has points only because of a correction.
+pub const NO_UPLOAD: &str = "no upload";
+
+#[derive(Debug, Default, Clone, PartialEq, Serialize, Deserialize)]
+pub struct Grade {
+    /// The name of the row, and of its folder.
+    pub name: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub student: Option<Person>,
+    /// The key of the parts that were graded last.
+    pub key: String,
+    /// `None` if the points of a part are unknown.
+    pub score: Option<f64>,
+    /// The points of a perfect solution.
+    pub possible: f64,
+    /// Why the submission was not run, if it was not.
+    pub reason: Option<String>,
+    pub parts: Vec<PartGrade>,
+    /// Whether the submission could not be graded because of the form of the upload.
+    #[serde(skip)]
+    pub needs_review: bool,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct PartGrade {
+    pub part: String,
+    pub title: String,
+    /// A hash of everything that the points depend on. The same key means the same points.
+    #[serde(default)]
+    pub key: String,
+    /// `None` if the part could not be graded.
+    pub score: Option<f64>,
+    /// The points that this part had before it was graded with another key.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub earlier_score: Option<f64>,
+    /// The points of a perfect solution.
+    pub possible: f64,
+    pub reason: Option<String>,
+    /// The compiler's errors, if they are the reason.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub compiler_output: Option<String>,
+    pub tests: Vec<TestGrade>,
+    /// `None` in the grades of releases before 2026.8.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub upload: Option<Origin>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replaced: Option<Replaced>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub corrected: Option<Corrected>,
+}
+
+/// The result of a punctual upload that a late one has replaced, or the reverse.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct Replaced {
+    pub upload: Origin,
+    pub score: Option<f64>,
+}
+
+/// Marks a score that the staff have changed.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub struct Corrected {
+    /// The points that the tests gave.
+    pub from: Option<f64>,
+}
+
+/// The grade for a test. If the part counts as a whole, this is 0 of 0 points.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct TestGrade {
+    pub test: String,
+    pub title: String,
+    pub score: f64,
+    /// The points of a perfect solution.
+    pub possible: f64,
+    pub passed: usize,
+    pub runs: usize,
+    /// The first failure.
+    pub what: Option<String>,
+    /// The runner's report of a failure.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub report: Option<String>,
+    /// The record of a failure on real threads, in the student's folder.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub record: Option<String>,
+}
+
+/// The results of a part's tests on real threads, in simulation or both, or the reason why the
+/// tests were not run.
+pub type PartResults = Result<Vec<Results>, NoResults>;
+
+#[derive(Debug, Clone, PartialEq)]
+pub enum NoResults {
+    /// The submission is at fault, and gets 0 points.
+    Refused(String),
+    /// Like `Refused`, with the compiler's errors.
+    NotCompiled { reason: String, output: String },
+    /// Nothing shows that the submission is at fault, so its points are unknown.
+    NotGraded(String),
+}
+
+impl Grade {
+    /// Whether the points are unknown, because the saved grade cannot be read.
+    pub fn is_unreadable(&self) -> bool {
+        self.parts.is_empty() && self.reason.is_some()
+    }
+
+    /// Returns the grade for the results of each part, without a key. If the tests ran both on real
+    /// threads and in simulation, the lower share of passing runs counts.
+    pub fn new<'f>(
+        name: &str,
+        course: &Course,
+        rules: &GradingRules,
+        found: impl Fn(&Part) -> &'f PartResults,
+    ) -> Grade {
+        let graded = rules.graded_parts(course).into_iter();
+        let parts: Vec<PartGrade> =
+            graded.map(|part| PartGrade::new(part, rules, found(part))).collect();
+        let grade = Grade::of_parts(name, parts);
+        Grade { reason: grade.common_reason().filter(|_| grade.score.is_none()), ..grade }
+    }
+
+    /// Returns the grade that is the sum of these parts, without a key or a reason.
+    pub fn of_parts(name: &str, parts: Vec<PartGrade>) -> Grade {
+        Grade {
+            name: name.to_owned(),
+            score: parts.iter().map(|part| part.score).sum(),
+            possible: parts.iter().map(|part| part.possible).sum(),
+            parts,
+            ..Grade::default()
+        }
+    }
+
+    /// Returns the grade of a submission that was not run, with the reason.
+    pub fn not_run(name: &str, course: &Course, rules: &GradingRules, reason: NoResults) -> Grade {
+        let found = Err(reason);
+        let grade = Grade::new(name, course, rules, |_| &found);
+        Grade { reason: grade.common_reason(), ..grade }
+    }
+
+    /// Returns the reason why no part was run, if it is the same for all of them.
+    pub fn common_reason(&self) -> Option<String> {
+        let first = &self.parts.first()?.reason;
+        first.clone().filter(|_| self.parts.iter().all(|part| part.reason == *first))
+    }
+
+    /// Says in one line why something was not run. The line names the parts, unless the reason is
+    /// the same for all.
+    pub fn why_not_run(&self) -> Option<String> {
+        let mut reasons: Vec<(&str, Vec<&str>)> = Vec::new();
+        for part in &self.parts {
+            let Some(reason) = part.reason.as_deref() else { continue };
+            match reasons.last_mut().filter(|(last, _)| *last == reason) {
+                Some((_, parts)) => parts.push(&part.part),
+                None => reasons.push((reason, vec![&part.part])),
+            }
+        }
+        let in_parts = |(reason, parts): &(&str, Vec<&str>)| match parts.len() == self.parts.len() {
+            true => (*reason).to_owned(),
+            false => format!("{}: {reason}", parts.join(" ")),
+        };
+        let of_parts = reasons.iter().map(in_parts).collect::<Vec<_>>().join("; ");
+        self.reason.clone().or(Some(of_parts).filter(|reason| !reason.is_empty()))
+    }
+}
+
+/// Returns the tests of a part that can still earn points after these results.
+pub fn tests_that_can_score(part: &Part, rules: &GradingRules, found: &[Results]) -> Vec<String> {
+    if why_unknown(part, rules, found).is_some() {
+        return Vec::new();
+    }
+    let score = rules.scoring_for(part);
+    let is_open = |test: &&Test| {
+        let share = |results: &Results| match score.each {
+            ScoringUnit::Test => pass_rate(&passed_by_run(results, test), results),
+            ScoringUnit::Part => part_pass_rate(part, results),
+        };
+        found.is_empty() || score.share_of_points(lowest_rate(found.iter().map(share))) > 0.0
+    };
+    part.tests.iter().filter(is_open).map(|test| test.name.clone()).collect()
+}
+
+/// Returns the reason if these results do not show what a part is worth.
+fn why_unknown(part: &Part, rules: &GradingRules, found: &[Results]) -> Option<String> {
+    let has_failed = |test: &Test, results: &Results| {
+        results.runs(&test.name).iter().any(|run| run.verdict.is_failure())
+    };
+    let of_test = |test: &Test, results: &Results| {
+        let runs = results.runs(&test.name);
+        let with = |verdict: RunVerdict| runs.iter().find(|run| run.verdict == verdict);
+        let has_failed = match rules.scoring_for(part).each {
+            ScoringUnit::Test => has_failed(test, results),
+            ScoringUnit::Part => part.tests.iter().any(|other| has_failed(other, results)),
+        };
+        let unknown = with(RunVerdict::Kit).or(with(RunVerdict::Undecided).filter(|_| !has_failed));
+        if let Some(Run { what, .. }) = unknown {
+            return Some(format!("{}: {}", test.name, one_line(what.as_deref().unwrap_or(""))));
+        }
+        let ended = runs.iter().filter(|run| !run.again && run.verdict.is_telling()).count();
+        let is_cut_short = results.is_kit_fault() && ended < results.runs as usize;
+        (is_cut_short && results.lists(&test.name))
+            .then(|| format!("a fault of the machine stopped {}", test.name))
+    };
+    found.iter().find_map(|results| part.tests.iter().find_map(|test| of_test(test, results)))
+}
+
+impl PartGrade {
+    /// Whether all tests ran and passed, whatever the points are.
+    pub fn has_passed(&self) -> bool {
+        self.reason.is_none() && self.tests.iter().all(TestGrade::has_passed)
+    }
+
+    fn new(part: &Part, rules: &GradingRules, found: &PartResults) -> PartGrade {
+        let compiler_output = match found {
+            Err(NoResults::NotCompiled { output, .. }) if !output.is_empty() => {
+                Some(sanitize::block(output))
+            }
+            _ => None,
+        };
+        let (found, reason) = match found {
+            Ok(found) => match why_unknown(part, rules, found) {
+                Some(why) => return PartGrade::not_graded(part, rules, &mask_seeds(&why)),
+                None => (found.as_slice(), None),
+            },
+            Err(NoResults::Refused(reason) | NoResults::NotCompiled { reason, .. }) => {
+                (&[][..], Some(escape_control_characters(reason)))
+            }
+            Err(NoResults::NotGraded(why)) => return PartGrade::not_graded(part, rules, why),
+        };
+        let score = rules.scoring_for(part);
+        let possible = rules.points_for(part);
+        let mut tests: Vec<TestGrade> =
+            part.tests.iter().map(|test| TestGrade::new(part, test, rules, found)).collect();
+        let share_of = |test: &Test| match part.points() {
+            0 => 1.0 / part.tests.len() as f64,
+            points => f64::from(test.points) / f64::from(points),
+        };
+        if score.each == ScoringUnit::Test {
+            for (grade, test) in tests.iter_mut().zip(&part.tests) {
+                let share = |results: &Results| pass_rate(&passed_by_run(results, test), results);
+                grade.possible = possible * share_of(test);
+                grade.score =
+                    grade.possible * score.share_of_points(lowest_rate(found.iter().map(share)));
+            }
+        }
+        let of_whole = || lowest_rate(found.iter().map(|results| part_pass_rate(part, results)));
+        let sum = match score.each {
+            ScoringUnit::Test => tests.iter().map(|test| test.score).sum(),
+            ScoringUnit::Part => possible * score.share_of_points(of_whole()),
+        };
+        PartGrade {
+            score: Some(sum),
+            reason,
+            compiler_output,
+            tests,
+            ..PartGrade::blank(part, rules)
+        }
+    }
+
+    /// The key keeps this part out of the results of another assignment.
+    pub fn without_upload(part: &Part, possible: f64) -> PartGrade {
+        let blank = PartGrade::blank(part, &GradingRules::default());
+        PartGrade {
+            key: NO_UPLOAD.to_owned(),
+            possible,
+            reason: Some(NO_UPLOAD.to_owned()),
+            ..blank
+        }
+    }
+
+    fn not_graded(part: &Part, rules: &GradingRules, why: &str) -> PartGrade {
+        let reason = Some(format!("it could not be graded: {}", escape_control_characters(why)));
+        PartGrade { reason, ..PartGrade::blank(part, rules) }
+    }
+
+    fn blank(part: &Part, rules: &GradingRules) -> PartGrade {
+        PartGrade {
+            part: part.name.clone(),
+            title: part.title.clone(),
+            key: String::new(),
+            score: None,
+            earlier_score: None,
+            possible: rules.points_for(part),
+            reason: None,
+            compiler_output: None,
+            tests: Vec::new(),
+            upload: None,
+            replaced: None,
+            corrected: None,
+        }
+    }
+}
+
+impl TestGrade {
+    pub fn has_passed(&self) -> bool {
+        self.runs > 0 && self.passed == self.runs
+    }
+
+    fn new(part: &Part, test: &Test, rules: &GradingRules, found: &[Results]) -> TestGrade {
+        let mut runs = found.iter().flat_map(|results| results.runs(&test.name));
+        let what = runs.find(|run| !has_passed(run)).and_then(|run| run.what.clone());
+        let all: Vec<bool> =
+            found.iter().flat_map(|results| passed_by_run(results, test).into_values()).collect();
+        TestGrade {
+            test: test.name.clone(),
+            title: part.full_title(test),
+            score: 0.0,
+            possible: 0.0,
+            passed: all.iter().filter(|passed| **passed).count(),
+            runs: all.len(),
+            report: found
+                .iter()
+                .find_map(|results| results.report(&test.name))
+                .map(sanitize::report),
+            record: None,
+            what: what.map(|what| match rules.seeds {
+                Some(_) => escape_control_characters(&mask_seeds(&what)),
+                None => escape_control_characters(&what),
+            }),
+        }
+    }
+}
+
+/// Returns whether each run of a test passed, by its number.
+fn passed_by_run(results: &Results, test: &Test) -> BTreeMap<u32, bool> {
+    let runs = results.runs(&test.name).iter().filter(|run| !run.again);
+    runs.map(|run| (run.number, has_passed(run))).collect()
+}
+
+/// Returns the share of runs in which all tests of a part passed.
+fn part_pass_rate(part: &Part, results: &Results) -> f64 {
+    let each: Vec<_> = part.tests.iter().map(|test| passed_by_run(results, test)).collect();
+    let passed = |run: &u32| each.iter().all(|test| test.get(run) == Some(&true));
+    pass_rate(
+        &each.iter().flat_map(BTreeMap::keys).map(|run| (*run, passed(run))).collect(),
+        results,
+    )
+}
+
+/// Returns the share of all planned runs that passed.
+fn pass_rate(passes: &BTreeMap<u32, bool>, results: &Results) -> f64 {
+    let passed = passes.values().filter(|passed| **passed).count();
+    passed as f64 / passes.len().max(results.runs as usize).max(1) as f64
+}
+
+/// Returns the lowest share, or 0 if there are none.
+fn lowest_rate(shares: impl Iterator<Item = f64>) -> f64 {
+    shares.reduce(f64::min).unwrap_or(0.0)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,82 @@
+//! Finds the row of an upload by its name alone.
+
+use super::{Assigned, Row, Work};
+use crate::grade::results::sheet::Grade;
+use crate::grade::uploads::class::Student;
+use crate::grade::uploads::files::name_without_archive_ending;
+use crate::grade::uploads::upload_names::{ExportedName, is_canvas_export, student_key};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A student keeps the row that an earlier export gave them.
+pub fn assign(students: Vec<Student>, saved: &[Grade], has_canvas_roster: bool) -> Assigned {
+    let names: BTreeSet<String> = students.iter().map(|it| it.name.clone()).collect();
+    let uploads = students.iter().flat_map(Student::upload_names).chain(&names);
+    let earlier = saved.iter().flat_map(|grade| grade.upload_names().chain([&grade.name]));
+    let is_canvas = is_canvas_export(uploads.chain(earlier)) || has_canvas_roster;
+    let rows = by_key(saved, is_canvas);
+    let similar = by_key(saved, true);
+    let mut counts: BTreeMap<String, usize> = BTreeMap::new();
+    names.iter().for_each(|name| *counts.entry(student_key(name, is_canvas)).or_default() += 1);
+
+    let mut assigned = Assigned::default();
+    for mut student in students {
+        if !is_canvas {
+            student.deliveries.iter_mut().for_each(|it| it.origin.late = None);
+        }
+        let name = &student.name;
+        let key = student_key(name, is_canvas);
+        let is_alone = counts[&key] == 1;
+        let mut own = rows.get(&key).cloned().unwrap_or_default();
+        own.retain(|grade| is_alone || grade.name == *name);
+        own.sort_by_key(|grade| grade.name != *name);
+        let new = new_row(&student, is_canvas && is_alone);
+        let mut similar = similar.get(&student_key(name, true)).into_iter().flatten();
+        if let Some(other) = similar.find(|it| own.is_empty() && !names.contains(&it.name)) {
+            assigned.notices.push(format!("{name} and {} count as different students", other.name));
+        }
+        let rows = continued(new, &own, &mut assigned.notices);
+        assigned.works.push(Work { handed_in: student, rows });
+    }
+    assigned
+}
+
+/// A grade that is named after a student is also found by the names of its uploads.
+fn by_key(saved: &[Grade], is_canvas: bool) -> BTreeMap<String, Vec<&Grade>> {
+    let mut rows: BTreeMap<String, Vec<&Grade>> = BTreeMap::new();
+    for grade in saved {
+        let uploads = grade.upload_names().filter(|_| grade.student.is_some());
+        let stems = uploads.map(|name| name_without_archive_ending(name.as_ref()));
+        let keys = stems.chain([grade.name.clone()]).map(|name| student_key(&name, is_canvas));
+        for key in BTreeSet::from_iter(keys) {
+            rows.entry(key).or_default().push(grade);
+        }
+    }
+    rows
+}
+
+/// The number and the lateness in a name from Canvas belong to one upload, and not to the student.
+fn new_row(student: &Student, is_canvas: bool) -> Row {
+    let exported = ExportedName::parse(student.exported_name());
+    match exported.filter(|exported| is_canvas && exported.is_canvas()) {
+        Some(it) => Row { name: student_key(&student.name, true), student: Some(it.person()) },
+        None => Row { name: student.name.clone(), student: None },
+    }
+}
+
+/// Returns the saved rows that an upload continues, or else its new row.
+fn continued(new: Row, saved: &[&Grade], notices: &mut Vec<String>) -> Vec<Row> {
+    let Some((first, others)) = saved.split_first() else { return vec![new] };
+    // The members of a team share their upload.
+    if saved.iter().all(|grade| grade.student.is_some()) {
+        return saved.iter().map(|grade| Row::of(grade)).collect();
+    }
+    let name = &first.name;
+    if *name != new.name {
+        notices.push(format!("{} keeps the earlier name {name}", new.name));
+    }
+    for other in others {
+        let advice = "remove its folder if you no longer need it";
+        notices.push(format!("{} is an earlier grade of {name}: {advice}", other.name));
+    }
+    vec![Row { name: name.clone(), student: first.student.clone().or(new.student) }]
+}

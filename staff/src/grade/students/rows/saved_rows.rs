@@ -1,0 +1,127 @@
+//! Finds the saved grade of each student of a list.
+
+use crate::grade::results::sheet::Grade;
+use crate::grade::students::people::{Clue, People, Person};
+use crate::grade::students::roster::Roster;
+use crate::grade::uploads::upload_names::{ExportedName, Service};
+use course::Part;
+use std::collections::BTreeMap;
+
+pub struct SavedRows<'s> {
+    pub people: &'s People,
+    pub roster: Option<&'s Roster>,
+    pub grades: &'s [Grade],
+    /// The parts of this command.
+    pub parts: &'s [&'s Part],
+}
+
+impl SavedRows<'_> {
+    /// Returns the name of each student's row. `continued` has the rows that an upload continues by
+    /// its name, with that upload's student. A row that fits several students is nobody's.
+    pub fn names(
+        &self,
+        continued: &BTreeMap<&str, usize>,
+        notices: &mut Vec<String>,
+    ) -> Result<BTreeMap<usize, String>, String> {
+        let mut by_owner: BTreeMap<usize, Vec<&Grade>> = BTreeMap::new();
+        let mut others = Vec::new();
+        for grade in self.grades {
+            match (self.owner_of(grade), continued.get(grade.name.as_str())) {
+                (Ok(Some(owner)), _) | (_, Some(&owner)) => {
+                    by_owner.entry(owner).or_default().push(grade)
+                }
+                (Ok(None), None) => others.push(grade.name.clone()),
+                (Err(why), None) => others.push(format!("{}, which {why}", grade.name)),
+            }
+        }
+        if self.roster.is_some() && !others.is_empty() {
+            notices
+                .push(format!("these saved rows are not in the gradebook: {}", others.join("; ")));
+        }
+        let choose = |(owner, grades)| Ok((owner, self.choose(owner, grades, notices)?));
+        by_owner.into_iter().map(choose).collect()
+    }
+
+    /// Commands without a roster may have given a student a row for each deadline.
+    fn choose(
+        &self,
+        owner: usize,
+        mut grades: Vec<&Grade>,
+        notices: &mut Vec<String>,
+    ) -> Result<String, String> {
+        grades.sort_by_key(|grade| (!self.has_these_parts(grade), grade.student.is_none()));
+        let name = &grades[0].name;
+        for other in &grades[1..] {
+            let person = &self.people.all[owner];
+            let both = format!("the saved rows {name} and {} both fit {person}", other.name);
+            if self.has_these_parts(other) {
+                return Err(format!("{both}, and have these parts: move one folder out of OUT"));
+            }
+            notices.push(format!("{both}; this command uses the first"));
+        }
+        Ok(name.clone())
+    }
+
+    fn has_these_parts(&self, grade: &Grade) -> bool {
+        self.parts.iter().any(|part| grade.part(&part.name).is_some())
+    }
+
+    fn owner_of(&self, grade: &Grade) -> Result<Option<usize>, String> {
+        let Some(student) = &grade.student else { return self.owner_by_name(grade) };
+        let found = self.people.find(&Clue::of_person(student));
+        // Canvas's number outlasts a change of name. Moodle's only tells namesakes apart.
+        let is_canvas = self.roster.is_some_and(|it| it.service == Some(Service::Canvas));
+        match found {
+            Ok(None) if is_canvas => Ok(self.owner_by_upload(grade, student)),
+            Ok(owner) => Ok(owner),
+            Err(why) => self.owner_by_upload(grade, student).map(Some).ok_or(why),
+        }
+    }
+
+    /// Reads the student's number or group in an upload from the roster's own service.
+    fn owner_by_upload(&self, grade: &Grade, student: &Person) -> Option<usize> {
+        let roster = self.roster?;
+        grade.upload_names().find_map(|name| {
+            ExportedName::parse(name).filter(|it| Some(it.service) == roster.service)?;
+            let mut owners = roster.owners_of(name).ok()?;
+            if roster.is_of_group(name) {
+                owners.retain(|member| self.people.all[*member].name == student.name);
+            }
+            owners.pop().filter(|_| owners.is_empty())
+        })
+    }
+
+    /// A damaged grade no longer names its student, but its folder may.
+    fn owner_by_folder(&self, grade: &Grade) -> Option<usize> {
+        let is_named = |student: &usize| self.people.all[*student].folder_name() == grade.name;
+        let mut named = (0..self.people.all.len()).filter(is_named);
+        named.next().filter(|_| named.next().is_none())
+    }
+
+    fn owner_by_name(&self, grade: &Grade) -> Result<Option<usize>, String> {
+        if grade.is_unreadable()
+            && let Some(owner) = self.owner_by_folder(grade)
+        {
+            return Ok(Some(owner));
+        }
+        let Some(roster) = self.roster else { return Ok(None) };
+        if roster.is_of_group(&grade.name) {
+            let advice = "grade its upload with the roster, and then remove this row's folder";
+            return Err(format!("is a group's ({advice})"));
+        }
+        let owner = roster.owners_of(&grade.name)?.first().copied();
+        match ExportedName::parse(&grade.name).filter(|it| it.service == Service::Moodle) {
+            // The participant had another number in that assignment.
+            Some(exported) if owner.is_none() && !self.has_these_parts(grade) => {
+                self.people.find(&Clue::of_export(&exported))
+            }
+            _ => Ok(owner),
+        }
+    }
+
+    /// Returns the names of the uploads from which this command's parts were graded.
+    pub fn uploads(&self) -> impl Iterator<Item = &String> {
+        let parts = self.grades.iter().filter_map(|grade| grade.part(&self.parts[0].name));
+        parts.flat_map(|part| &part.upload).flat_map(|upload| &upload.names)
+    }
+}
