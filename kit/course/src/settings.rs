@@ -114,7 +114,7 @@ table! { OF_OTHER_COMMANDS:
         row("SPARE", "", "cluster chaos").inherited();
     CHAOS_TIME: Duration = duration_or_seconds, row("FOR", "", "chaos").inherited();
     JOB_INPUTS: Vec<OsString> = paths, row("FILES", "", "mapreduce").for_words();
-    JOB_FOLDER: PathBuf = path_from_home, row("OUT", "", "mapreduce");
+    JOB_FOLDER: PathBuf = path, row("OUT", "", "mapreduce");
     APP: String = text, row("APP", "", "mapreduce");
     PAUSE: Duration = duration_or_seconds, row("PAUSE", "", "mapreduce");
     AS_JSON: bool = switch, row("", "json", "explain");
@@ -123,8 +123,8 @@ table! { OF_OTHER_COMMANDS:
 }
 
 table! { OF_STAFF:
-    DIR: PathBuf = path_from_home, row("DIR", "", "learn handout exercise").inherited();
-    UPGRADED_DIR: PathBuf = path_from_home, row("DIR", "", "upgrade");
+    DIR: PathBuf = path, row("DIR", "", "learn handout exercise").inherited();
+    UPGRADED_DIR: PathBuf = path, row("DIR", "", "upgrade");
     FORCE: bool = switch, row("FORCE", "", "upgrade handout");
     THROUGH: String = text, row("THROUGH", "through=", "learn handout check-course").inherited();
     BARE: bool = switch, row("BARE", "bare", "learn handout check-course").inherited();
@@ -134,7 +134,7 @@ table! { OF_STAFF:
     PARTS: Vec<OsString> = words, row("PARTS", "part=", "grade").inherited();
     GRADING_RULES: PathBuf = path, row("RULES", "rules=", "grade").inherited();
     OUT: PathBuf = path, row("OUT", "out=", "grade appeal").inherited();
-    ROSTER: PathBuf = path_from_home, row("ROSTER", "roster=", "grade");
+    ROSTER: PathBuf = path, row("ROSTER", "roster=", "grade");
     COLUMN: String = text, row("COLUMN", "column=", "grade");
     STUDENT: String = text, row("STUDENT", "student=", "grade appeal");
     REGRADE: bool = switch, row("FORCE", "force", "grade");

@@ -186,12 +186,8 @@ pub(super) fn words(value: &OsStr) -> Result<Vec<OsString>, Invalid> {
     Ok(trimmed(value).split_whitespace().map(unquoted).collect())
 }
 
-pub(super) fn path(value: &OsStr) -> Result<PathBuf, Invalid> {
-    Ok(value.into())
-}
-
 /// Some shells do not expand the tilde in `DIR=~/my-raft`.
-pub(super) fn path_from_home(value: &OsStr) -> Result<PathBuf, Invalid> {
+pub(super) fn path(value: &OsStr) -> Result<PathBuf, Invalid> {
     Ok(match (Path::new(value).strip_prefix("~"), std::env::home_dir()) {
         (Ok(rest), Some(home)) => home.join(rest),
         _ => value.into(),
