@@ -8,6 +8,7 @@
 
 pub mod appeal;
 mod copies;
+mod names;
 mod results;
 mod rules;
 #[cfg(test)]
@@ -30,7 +31,8 @@ use handout::problem::Problem;
 use handout::through::Through;
 use limits::TestLimits;
 use results::corrections::Corrections;
-use results::gradebook::Gradebook;
+use results::exports::Settings;
+use results::gradebook::{GRADEBOOK_FILE, Gradebook};
 use results::sheet::Grade;
 use results::tables::Tables;
 use results::{own_files, saved_grades};
@@ -71,6 +73,19 @@ pub struct Arguments {
     pub through: Option<String>,
 }
 
+impl Arguments {
+    fn settings_of_gradebook(&self) -> Settings {
+        let text = |path: &PathBuf| path.to_string_lossy().into_owned();
+        let settings = [
+            ("PARTS", self.rules.is_none().then(|| self.parts.join(" "))),
+            ("RULES", self.rules.as_ref().map(text)),
+            ("ROSTER", self.roster.as_ref().map(text)),
+            ("COLUMN", self.column.clone()),
+        ];
+        settings.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?))).collect()
+    }
+}
+
 pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
     let rules = match &arguments.rules {
         Some(file) => GradingRules::read(file, course),
@@ -87,7 +102,8 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
     let gradebook =
         roster.as_ref().map(|it| Gradebook::new(it, &parts, arguments.column.as_deref()));
     let gradebook = gradebook.transpose().map_err(Problem::Usage)?;
-    let class = class::read(&arguments.paths).map_err(Problem::Usage)?;
+    let is_listed = |upload: &str| roster.as_ref().is_some_and(|roster| roster.lists(upload));
+    let class = class::read(&arguments.paths, &is_listed).map_err(Problem::Usage)?;
 
     let out = output_folder(arguments.out.as_deref());
     let of_folder = check_output_folder(&out, &target_directory()).map_err(Problem::Usage)?;
@@ -101,7 +117,6 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
     select(&mut assigned, arguments, &saved).map_err(Problem::Usage)?;
     let Assigned { works, listed, mut notices } = assigned;
     notices.extend(rules.replaced_points_notice(course));
-    notices.extend(gradebook.iter().flat_map(|it| it.notices(|part| rules.points_for(part))));
     notices.iter().chain(&limits.notices).for_each(print_notice);
 
     let handout = restricted_handout(course)?;
@@ -125,11 +140,12 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
         corrections: &corrections,
         gradebook,
         listed: &listed,
+        settings: arguments.settings_of_gradebook(),
     };
-    let outcome = finish(&tables, saved, graded);
+    let outcome = finish(&tables, &saved, graded);
     match comparison::prepare(&works, course, &parts, &through, &out) {
         Ok(notices) => notices.iter().for_each(print_notice),
-        Err(why) => print_notice(format!("the sources were not compared with ours: {why}")),
+        Err(why) => print_notice(format!("the search for copies of our solutions failed: {why}")),
     }
     of_folder.iter().for_each(print_notice);
     outcome
@@ -156,6 +172,12 @@ fn print_notice(notice: impl AsRef<str>) {
     eprintln!("NOTICE: {}.", escape_control_characters(notice.as_ref()));
 }
 
+/// Returns a notice that ends with a list, unless the list is empty.
+fn notice_of_list(what: &str, items: impl IntoIterator<Item = String>) -> Option<String> {
+    let items = Vec::from_iter(items);
+    (!items.is_empty()).then(|| format!("{what}: {}", items.join("; ")))
+}
+
 /// Refuses a folder that the kit deletes. Returns a notice for one that Cargo deletes.
 fn check_output_folder(out: &Path, target: &Path) -> Result<Option<String>, String> {
     let absolute = out.canonicalize().or_else(|_| path::absolute(out)).unwrap_or_default();
@@ -175,20 +197,28 @@ fn shown(path: &Path) -> &Path {
 }
 
 /// Writes the tables of the class. Fails if a submission of this command has no points.
-fn finish(tables: &Tables, saved: Vec<Grade>, graded: Vec<Graded>) -> Result<String, Problem> {
+fn finish(tables: &Tables, saved: &[Grade], graded: Vec<Graded>) -> Result<String, Problem> {
     let count = graded.len();
     let ungraded_count = graded.iter().filter(|student| !student.is_done).count();
     let mut copies: Vec<PathBuf> =
         graded.iter().flat_map(|student| student.copies.clone()).collect();
     let grades = graded.into_iter().map(|student| student.grade).collect();
-    let grades = saved_grades::merge_with_saved(saved, grades);
-    copies.splice(..0, tables.write(&grades)?);
-    own_files::notice_of_copies(&copies).iter().for_each(print_notice);
+    let grades = saved_grades::merge_with_saved(saved.to_vec(), grades);
+    let written = tables.write(saved, &grades)?;
+    copies.splice(..0, written.copies);
+    written.notices.iter().chain(&own_files::notice_of_copies(&copies)).for_each(print_notice);
+    if let Some(refusal) = written.refusal {
+        return Err(Problem::Usage(refusal));
+    }
+    if let Some(gradebook) = &tables.gradebook {
+        let file = tables.out.join(GRADEBOOK_FILE);
+        println!("{} has {}", shown(&file).display(), gradebook.summary());
+    }
     let table = tables.out.join(saved_grades::TABLE_FILE);
     let table = shown(&table).display();
     let noun = if count == 1 { "submission" } else { "submissions" };
     if ungraded_count > 0 {
-        let advice = format!("see {table}, then run this again");
+        let advice = format!("remove the causes that {table} names, and repeat this command");
         return Err(
             format!("{ungraded_count} of {count} {noun} could not be graded: {advice}").into()
         );
@@ -199,7 +229,7 @@ fn finish(tables: &Tables, saved: Vec<Grade>, graded: Vec<Graded>) -> Result<Str
         return Err(format!("{table} has rows without points:\n{}", reasons.join("\n")).into());
     }
     if count == 0 {
-        return Ok(format!("nobody was tested, and the saved grades are in {table}"));
+        return Ok(format!("no uploads were tested, and the saved grades are in {table}"));
     }
     Ok(format!("{count} {noun} graded: {table}"))
 }

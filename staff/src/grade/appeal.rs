@@ -68,7 +68,7 @@ fn find_grade(out: &Path, student: &str) -> Result<Grade, String> {
     }
     let rows: Vec<Row> = saved.iter().map(Row::of).collect();
     let row = RowFinder::new(&rows).find(student);
-    let name = &row.map_err(|why| format!("{why}, of a student with an upload"))?.name;
+    let name = &row.map_err(|why| format!("{why}. The student must have a graded upload"))?.name;
     saved_grades::load_grade(&out.join(name)).map_err(|why| format!("{name}/grade.json {why}"))
 }
 
@@ -82,7 +82,8 @@ fn list<'l>(out: &Path, grade: &Grade, part: &'l PartGrade) -> Option<Loss<'l>> 
         return None;
     }
     let advice = "Grade this student again with FORCE=1";
-    let explain = |why: &String| println!("{name}  its seeds cannot be read ({why}). {advice}");
+    let explain =
+        |why: &String| println!("{name}  the failed seeds cannot be read ({why}). {advice}");
     let mut evidence = Evidence::load(out, &grade.name, &part.key).inspect_err(explain).ok()?;
     evidence.failures.retain(|run| part.tests.iter().any(|test| test.test == run.test));
     for test in &part.tests {
@@ -133,7 +134,7 @@ fn replay(
     let sources = evidence.sources.iter().map(|(path, text)| (path.clone(), text.clone().into()));
     let (again, report) = tester.replay(&sources.collect(), run, record)?;
     println!("{}\n", escape_control_characters(&report));
-    println!("The files of this run stay until the next grading or appeal.");
+    println!("The next `make grade` or `make appeal` deletes the files of this run.");
     if again.verdict.is_failure() && again.what == run.what {
         return Ok(String::from("The run failed as it did in grading."));
     }

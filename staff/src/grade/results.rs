@@ -2,7 +2,9 @@
 //! student, and [`tables`] writes the files for the whole class.
 
 pub mod class_table;
+mod comparison;
 pub mod corrections;
+pub mod exports;
 mod feedback;
 pub mod formats;
 pub mod gradebook;

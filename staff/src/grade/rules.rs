@@ -130,11 +130,13 @@ impl GradingRules {
         }
         if self.processes && self.runs == 0 {
             let why = "simulated servers share a process";
-            return Err(format!("processes = true needs runs, because {why}"));
+            return Err(format!("`processes = true` needs `runs` too, because {why}"));
         }
         if self.records && (self.runs == 0 || self.processes) {
             let why = "only runs on real threads in one process are recorded";
-            return Err(format!("records = true needs runs, and no `processes`, because {why}"));
+            return Err(format!(
+                "`records = true` needs `runs`, and no `processes`, because {why}"
+            ));
         }
         let needs_one =
             tested.iter().find_map(|part| Some((&part.name, part.in_one_process.as_ref()?)));
@@ -237,7 +239,8 @@ impl GradingRules {
                 .then(|| format!("{name} is worth {ours} instead of {theirs}"))
         });
         let replaced = replaced.collect::<Vec<_>>().join(", ");
-        (!replaced.is_empty()).then(|| format!("`points` replaces the course's points: {replaced}"))
+        (!replaced.is_empty())
+            .then(|| format!("the policy replaces the course's points: {replaced}"))
     }
 
     pub fn seeds(&self) -> Option<Seeds> {

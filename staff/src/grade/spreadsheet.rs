@@ -1,6 +1,7 @@
 //! Reads a table as spreadsheets save it, and writes one that they can open. Every cell is text, so
 //! an id keeps its leading zeros.
 
+use crate::grade::names::letters;
 use crate::grade::uploads::name_encoding::decode_chinese_name;
 use encoding_rs::{Encoding, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use handout::files::about;
@@ -52,11 +53,18 @@ impl Table {
         headings.iter().copied().find_map(position)
     }
 
+    /// Returns the table with each cell that looks like a formula marked as text.
+    pub fn without_formulas(mut self) -> Table {
+        for cell in self.headings.iter_mut().chain(self.rows.iter_mut().flatten()) {
+            *cell = without_formula(cell);
+        }
+        self
+    }
+
     pub fn to_csv(&self) -> Result<String, String> {
         let mut writer = csv::WriterBuilder::new().delimiter(self.separator).from_writer(vec![]);
         for row in [&self.headings].into_iter().chain(&self.rows) {
-            let cells = row.iter().map(|cell| without_formula(cell));
-            writer.write_record(cells).map_err(|error| error.to_string())?;
+            writer.write_record(row).map_err(|error| error.to_string())?;
         }
         let bytes = writer.into_inner().map_err(|error| error.to_string())?;
         String::from_utf8(bytes).map_err(|error| error.to_string())
@@ -108,11 +116,6 @@ pub fn cell(row: &[String], column: Option<usize>) -> &str {
     column.map_or("", |column| row[column].trim())
 }
 
-/// Returns the letters and digits of a text, in lower case.
-pub fn letters(text: &str) -> String {
-    text.chars().filter(|it| it.is_alphanumeric()).flat_map(char::to_lowercase).collect()
-}
-
 /// Reads a number with a decimal point or a decimal comma.
 pub fn number(cell: &str) -> Option<f64> {
     cell.trim().replace(',', ".").parse().ok().filter(|number: &f64| number.is_finite())
@@ -121,7 +124,6 @@ pub fn number(cell: &str) -> Option<f64> {
 /// Spreadsheets treat everything after an apostrophe as text.
 fn without_formula(cell: &str) -> String {
     let has_sign = cell.trim_start_matches(' ').starts_with(['=', '+', '-', '@', '\t', '\r']);
-    // Moodle needs its dash for a missing date.
     let is_formula = has_sign && cell != "-" && number(cell).is_none();
     format!("{}{cell}", if is_formula { "'" } else { "" })
 }
@@ -170,7 +172,8 @@ mod tests {
             separator in proptest::sample::select(&SEPARATORS[..]),
         ) {
             let table = Table { headings: vec!["id".into(), "name".into()], rows, separator };
-            let read = Table::parse(table.to_csv().unwrap().as_bytes()).unwrap().rows.concat();
+            let written = table.clone().without_formulas().to_csv().unwrap();
+            let read = Table::parse(written.as_bytes()).unwrap().rows.concat();
             prop_assert!(!read.iter().any(|cell| cell.starts_with(['=', '@'])));
             let texts: Vec<&str> = read.iter().map(|it| it.trim_start_matches('\'')).collect();
             prop_assert_eq!(texts, table.rows.concat());

@@ -1,5 +1,7 @@
 //! Arguments that are refused before anything is compiled, and the script for Gradescope.
 
+mod classes;
+
 use super::{Arguments, grade};
 use crate::sample::Folder;
 use course::Course;

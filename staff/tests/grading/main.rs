@@ -5,6 +5,8 @@
 
 mod appeals;
 mod faults;
+mod gradebooks;
+mod matches;
 mod reports;
 mod rosters;
 mod saved;
@@ -99,4 +101,10 @@ fn expect_exit(staff: &mut Command, exit_code: i32) -> String {
     let said = String::from_utf8_lossy(&[output.stderr, output.stdout].concat()).into_owned();
     assert_eq!(output.status.code(), Some(exit_code), "{said}");
     said
+}
+
+/// Leaves out the notice on the sandbox, which no test here has.
+fn notices(said: &str) -> Vec<&str> {
+    let notices = said.lines().filter(|line| line.starts_with("NOTICE"));
+    notices.filter(|notice| !notice.contains("without a sandbox")).collect()
 }

@@ -39,12 +39,12 @@ fn canvas_gets_its_gradebook_back() {
     let said = office.grade("--part=2A c --roster=r.csv --column=Elections", 0);
     assert!(said.contains("no listed student: amesal_99_503_raft."), "{said}");
     assert!(said.contains("stay as they are: Ames, Al (13)."), "{said}");
-    let expected = CANVAS.replace("al,A,,", "al,A,100,").replace("=Bo", "'=Bo");
+    let expected = CANVAS.replace("al,A,,", "al,A,100,");
     assert_eq!(office.read("out/gradebook.csv"), expected);
     assert_eq!(office.column("name"), ["Ames-Al_11", "Ames-Al_13", "Bo_12", "amesal_99"]);
     assert_eq!(office.column("reason"), ["", "2A: no upload", "", ""]);
     assert_eq!(feedback_files(&office), ["amesal_11_501_raft.zip"]);
-    assert!(said.contains("feedback.zip cannot reach Bo_12:"), "{said}");
+    assert!(said.contains("feedback.zip has no feedback for Bo_12,"), "{said}");
 
     office.grade("--part=2B c", 0);
     let said = office.grade("--part=2B --roster=r.csv", 0);
@@ -204,7 +204,7 @@ fn a_group_passes_no_row_to_a_member() {
         let headings = "Identifier,Full name,Email address,Group,Grade";
         office.write("r.csv", &format!("{headings}\nParticipant 1,{member},Red,"));
         let said = office.grade(&format!("--part={part} {upload} --roster=r.csv"), 0);
-        assert!(said.contains(&format!("{upload}, which is a group's")), "{said}");
+        assert!(said.contains(&format!("{upload}, which is named after a group")), "{said}");
     }
     assert_eq!(office.column("name"), ["Al_al", "Bo_bo", upload]);
     assert_eq!(office.column("points"), ["100", "100", "100"]);

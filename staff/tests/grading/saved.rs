@@ -58,7 +58,7 @@ fn edited_files_are_kept() {
     office.grade("--part=2A ann", 0);
     for file in ["out/grades.csv", "out/ann/grade.md"] {
         office.write(file, "two days late");
-        assert!(office.grade("--part=2A ann", 0).contains(&format!("are kept: {file}.~1~")));
+        assert!(office.grade("--part=2A ann", 0).contains(&format!("contents are in {file}.~1~")));
         assert_eq!(office.read(&format!("{file}.~1~")), "two days late");
     }
 }

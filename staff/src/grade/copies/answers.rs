@@ -16,8 +16,8 @@ pub fn take_notices(upload: &Path, files: &mut SubmittedFiles) -> Vec<String> {
 
 fn notice(path: &Path) -> String {
     format!(
-        "{} was handed in. `make learn` keeps the answers to all steps in a file of that name. \
-         The points do not depend on it",
+        "{} was handed in. `make learn` keeps the answers to all steps in a file of that name, \
+         so the student may have seen them. This does not change the points",
         path.display()
     )
 }

@@ -46,7 +46,8 @@ pub fn to_csv(
         columns
             .add_if_used(&format!("{part} correction"), |it| corrections.reasons(&it.name, part));
     }
-    columns.table.to_csv()
+    // The students choose the names of their uploads.
+    columns.table.without_formulas().to_csv()
 }
 
 struct Columns<'c> {

@@ -119,7 +119,7 @@ impl Corrections {
             for name in parts.keys() {
                 let effect =
                     match grade.and_then(|it| it.part(name)).filter(|it| it.corrected.is_some()) {
-                        None => "has no points to change",
+                        None => "has no effect, because the student has no points in that part",
                         Some(part) if part.score > Some(part.possible) => {
                             "gives more than the full points"
                         }

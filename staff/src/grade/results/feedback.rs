@@ -1,6 +1,5 @@
 //! Packs each student's `grade.md` as Moodle and Canvas take feedback: under the upload's name.
 
-use crate::grade::print_notice;
 use crate::grade::results::formats::to_markdown;
 use crate::grade::results::sheet::Grade;
 use crate::grade::uploads::upload_names::{ExportedName, Service};
@@ -12,8 +11,8 @@ use zip::write::SimpleFileOptions;
 
 pub const FEEDBACK_FILE: &str = "feedback.zip";
 
-/// Returns the archive for the uploads of a part.
-pub fn archive(grades: &[&Grade], part: &Part) -> io::Result<Vec<u8>> {
+/// Returns the archive for the uploads of a part, and a notice if it leaves students out.
+pub fn archive(grades: &[&Grade], part: &Part) -> io::Result<(Vec<u8>, Option<String>)> {
     let mut by_upload: BTreeMap<&String, Vec<&Grade>> = BTreeMap::new();
     for grade in grades {
         if let Some(name) = grade.part(&part.name).and_then(|it| it.upload.as_ref()?.names.first())
@@ -21,6 +20,8 @@ pub fn archive(grades: &[&Grade], part: &Part) -> io::Result<Vec<u8>> {
             by_upload.entry(name).or_default().push(grade);
         }
     }
+    // If the work was collected elsewhere, as in Gradescope, nobody expects feedback here.
+    let is_expected = by_upload.keys().any(|name| ExportedName::parse(name).is_some());
     let mut files = BTreeMap::new();
     let mut left_out = Vec::new();
     for (name, team) in by_upload {
@@ -30,13 +31,14 @@ pub fn archive(grades: &[&Grade], part: &Part) -> io::Result<Vec<u8>> {
             None => left_out.extend(team.iter().map(|grade| grade.name.as_str())),
         }
     }
-    if !left_out.is_empty() {
-        print_notice(format!(
-            "{FEEDBACK_FILE} cannot reach {}: send grade.md",
+    let notice = (is_expected && !left_out.is_empty()).then(|| {
+        format!(
+            "{FEEDBACK_FILE} has no feedback for {}, because the service cannot attach it to their \
+             kind of upload. Send them their grade.md yourself",
             left_out.join(", ")
-        ));
-    }
-    zip(files)
+        )
+    });
+    Ok((zip(files)?, notice))
 }
 
 /// Returns the path and the contents of the feedback, if the upload's service can show it.

@@ -1,9 +1,9 @@
 //! Fills the points into a roster, so that the service that exported it can import it again.
 
+use crate::grade::names::{letters, words};
+use crate::grade::results::comparison::FilledCell;
 use crate::grade::results::formats::format_points;
-use crate::grade::results::sheet::Grade;
-use crate::grade::spreadsheet::{BYTE_ORDER_MARK, Table, letters, number};
-use crate::grade::students::people::words;
+use crate::grade::spreadsheet::{BYTE_ORDER_MARK, Table, number};
 use crate::grade::students::roster::{POINTS_POSSIBLE, Roster};
 use crate::grade::uploads::upload_names::{Service, is_number};
 use course::Part;
@@ -13,15 +13,17 @@ pub const GRADEBOOK_FILE: &str = "gradebook.csv";
 const POINTS: &[&str] = &["points", "Grade", "Score", "Bewertung", "成绩"];
 const MAXIMUM: &[&str] = &["Maximum grade", "Bestwertung", "最高分", "最高成绩"];
 
-/// Canvas's mark for a student who is excused from an assignment.
-const EXCUSED: &str = "EX";
-
 pub struct Gradebook<'g> {
-    roster: &'g Roster,
+    pub roster: &'g Roster,
     /// The roster, with a column for the points if it had none.
     table: Table,
-    /// Each of these columns gets the sum of its parts.
-    columns: Vec<(usize, Vec<&'g Part>)>,
+    pub columns: Vec<Column<'g>>,
+}
+
+/// A column that gets the sum of its parts.
+pub struct Column<'g> {
+    pub position: usize,
+    pub parts: Vec<&'g Part>,
 }
 
 impl<'g> Gradebook<'g> {
@@ -44,7 +46,7 @@ impl<'g> Gradebook<'g> {
         } else {
             fitting.retain(|it| open.len() == 1 && !names_other_work(&table.headings[*it], parts));
         }
-        let column = match fitting[..] {
+        let position = match fitting[..] {
             [only] => only,
             [] if roster.service.is_none() => {
                 table.headings.push(heading.unwrap_or(POINTS[0]).to_owned());
@@ -53,8 +55,9 @@ impl<'g> Gradebook<'g> {
             }
             _ if open.is_empty() => {
                 return Err(String::from(
-                    "the roster has no assignment: publish one in Canvas, and export it again. In \
-                     a table of your own, call the first column `name`",
+                    "the roster has no column for an assignment: publish the assignment in Canvas, \
+                     and export the gradebook again. If you made this table yourself, call its \
+                     first column `name`",
                 ));
             }
             _ => {
@@ -65,25 +68,42 @@ impl<'g> Gradebook<'g> {
                 ));
             }
         };
-        Ok(Gradebook { roster, table, columns: vec![(column, parts.to_vec())] })
+        Ok(Gradebook { roster, table, columns: vec![Column { position, parts: parts.to_vec() }] })
     }
 
-    /// Says which column gets which parts, and warns if the service expects another maximum.
-    pub fn notices(&self, points_for: impl Fn(&Part) -> f64) -> Vec<String> {
-        let notice = |(column, parts): &(usize, Vec<&Part>)| {
-            let heading = &self.table.headings[*column];
+    /// Says which column gets which parts.
+    pub fn summary(&self) -> String {
+        let of_column = |Column { position, parts }: &Column| {
             let names = Vec::from_iter(parts.iter().map(|part| part.name.as_str())).join(" + ");
-            let mut text = format!("the column {heading:?} of {GRADEBOOK_FILE} gets {names}");
-            let ours: f64 = parts.iter().map(|part| points_for(part)).sum();
-            if let Some(theirs) = self.maximum(*column).filter(|theirs| *theirs != ours) {
-                text += &format!(
-                    ". That is up to {ours} points, but the assignment's maximum is {theirs}: \
-                     change it before you import the file"
-                );
-            }
-            text
+            format!("{names} in the column {:?}", self.heading(*position))
         };
-        self.columns.iter().map(notice).collect()
+        Vec::from_iter(self.columns.iter().map(of_column)).join(", ")
+    }
+
+    /// Warns of each column whose maximum in the service is not that of its parts.
+    pub fn notices_of_maximums(&self, points_for: impl Fn(&Part) -> f64) -> Vec<String> {
+        let notice = |Column { position, parts }: &Column| {
+            let ours = format_points(parts.iter().map(|part| points_for(part)).sum());
+            let theirs = format_points(self.maximum(*position)?);
+            let heading = self.heading(*position);
+            (ours != theirs).then(|| {
+                format!(
+                    "the column {heading:?} gets up to {ours} points, but the assignment's maximum \
+                     is {theirs}. Before you import {GRADEBOOK_FILE}, change that maximum, or set \
+                     `points` in your policy and grade the uploads again"
+                )
+            })
+        };
+        self.columns.iter().filter_map(notice).collect()
+    }
+
+    pub fn heading(&self, column: usize) -> &str {
+        &self.table.headings[column]
+    }
+
+    /// Returns what the roster has in a student's cell.
+    pub fn cell(&self, student: usize, column: usize) -> &str {
+        self.table.rows[self.roster.rows[student]][column].trim()
     }
 
     pub fn is_of_service(&self) -> bool {
@@ -98,25 +118,16 @@ impl<'g> Gradebook<'g> {
         }
     }
 
-    /// Returns the file. `grades` is in the order of the roster's students. If the points are not
-    /// known, a cell stays as it is.
-    pub fn filled(&self, grades: &[&Grade]) -> Result<String, String> {
+    /// Returns the file. All other cells stay as they are, because no text of an upload gets here.
+    pub fn filled(&self, cells: &[FilledCell]) -> Result<String, String> {
         let mut table = self.table.clone();
         let is_plain = !self.is_of_service();
         if !is_plain {
             table.separator = b',';
         }
         let decimal_mark = if table.separator == b';' { "," } else { "." };
-        for (row, grade) in self.roster.rows.iter().zip(grades) {
-            for (column, parts) in &self.columns {
-                let points = parts.iter().map(|part| grade.part(&part.name)?.score);
-                let cell = &mut table.rows[*row][*column];
-                if let Some(sum) = points.sum::<Option<f64>>()
-                    && !cell.trim().eq_ignore_ascii_case(EXCUSED)
-                {
-                    *cell = format_points(sum).replace('.', decimal_mark);
-                }
-            }
+        for FilledCell { student, column, points, .. } in cells {
+            table.rows[self.roster.rows[*student]][*column] = points.replace('.', decimal_mark);
         }
         // Canvas would read the mark as part of the first heading.
         Ok(format!("{}{}", if is_plain { BYTE_ORDER_MARK } else { "" }, table.to_csv()?))
@@ -145,13 +156,13 @@ fn columns_of_parts<'p>(
     table: &Table,
     open: &[usize],
     parts: &[&'p Part],
-) -> Option<Vec<(usize, Vec<&'p Part>)>> {
+) -> Option<Vec<Column<'p>>> {
     let of_part = |part: &&'p Part| {
         let names = ["", "Lab", "Part"].map(|word| format!("{word} {}", part.name));
         let names_it =
             |it: &&usize| names.iter().any(|name| is_called(&table.headings[**it], name));
         match Vec::from_iter(open.iter().filter(names_it))[..] {
-            [only] => Some((*only, vec![*part])),
+            [only] => Some(Column { position: *only, parts: vec![*part] }),
             _ => None,
         }
     };
@@ -160,12 +171,12 @@ fn columns_of_parts<'p>(
 
 /// Whether a heading has the number of another lab or part.
 fn names_other_work(heading: &str, parts: &[&Part]) -> bool {
-    let is_ours = |word: &str| {
+    let is_ours = |word: String| {
         let word = word.to_uppercase();
         let number = word.trim_start_matches("LAB").trim_start_matches("PART");
         parts.iter().any(|part| part.name.starts_with(number) || word.ends_with(&part.name))
     };
-    let is_numbered = |word: &&str| word.contains(|it: char| it.is_ascii_digit());
+    let is_numbered = |word: &String| word.contains(|it: char| it.is_ascii_digit());
     !words(title(heading)).into_iter().filter(is_numbered).all(is_ours)
 }
 

@@ -45,9 +45,7 @@ impl OwnFiles {
             present != text && self.written.get(name) != Some(&checksum(present))
         };
         if let Some(present) = present.filter(is_foreign) {
-            let mut copies = (1..).map(|number| self.folder.join(format!("{name}.~{number}~")));
-            let is_free = |copy: &PathBuf| copy.symlink_metadata().is_err();
-            let copy = copies.find(is_free).expect("there are enough numbers");
+            let copy = self.free_copy(name);
             replace_file(&copy, present)?;
             self.copies.push(copy);
         }
@@ -55,6 +53,22 @@ impl OwnFiles {
         self.written.insert(name.to_owned(), checksum(text));
         let record = serde_json::to_string(&self.written).map_err(|error| error.to_string())?;
         replace_file(&self.folder.join(RECORD_FILE), record)
+    }
+
+    /// Renames a file that must no longer be used, if it exists. Returns its new path.
+    pub fn set_aside(&self, name: &str) -> Result<Option<PathBuf>, String> {
+        let file = self.folder.join(name);
+        let copy = self.free_copy(name);
+        match fs::rename(&file, &copy) {
+            Ok(()) => Ok(Some(copy)),
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+            Err(error) => Err(about(&file)(error)),
+        }
+    }
+
+    fn free_copy(&self, name: &str) -> PathBuf {
+        let mut copies = (1..).map(|number| self.folder.join(format!("{name}.~{number}~")));
+        copies.find(|copy| copy.symlink_metadata().is_err()).expect("there are enough numbers")
     }
 }
 
@@ -73,7 +87,8 @@ pub fn notice_of_copies(copies: &[PathBuf]) -> Option<String> {
     };
     let advice = format!("To change points, use {CORRECTIONS_FILE}");
     Some(format!(
-        "files that were edited, or that this kit did not write, are kept: {first}{more}. {advice}"
+        "grading has replaced files that were edited by hand or written by an earlier release. \
+         Their old contents are in {first}{more}. {advice}"
     ))
 }
 

@@ -1,15 +1,17 @@
 //! Ends a command of grading: applies the corrections to all grades, and writes the files that
 //! describe the whole class.
 
-use crate::grade::print_notice;
 use crate::grade::results::class_table;
+use crate::grade::results::comparison::{Comparison, compare};
 use crate::grade::results::corrections::Corrections;
+use crate::grade::results::exports::{Export, Exports, Settings, points_of};
 use crate::grade::results::feedback::{self, FEEDBACK_FILE};
 use crate::grade::results::gradebook::{GRADEBOOK_FILE, Gradebook};
 use crate::grade::results::own_files::OwnFiles;
 use crate::grade::results::saved_grades::{TABLE_FILE, save_grade};
 use crate::grade::results::sheet::{Grade, NO_UPLOAD, PartGrade};
 use crate::grade::rules::GradingRules;
+use crate::grade::shown;
 use crate::grade::spreadsheet::BYTE_ORDER_MARK;
 use crate::grade::students::rows::Row;
 use course::{Course, Part};
@@ -26,11 +28,91 @@ pub struct Tables<'t> {
     pub gradebook: Option<Gradebook<'t>>,
     /// The row of each student of the roster.
     pub listed: &'t [Row],
+    /// The settings with which this command writes its gradebook.
+    pub settings: Settings,
+}
+
+#[derive(Default)]
+pub struct Written {
+    /// The copies of files that were in the way.
+    pub copies: Vec<PathBuf>,
+    pub notices: Vec<String>,
+    /// Why the gradebook was not written.
+    pub refusal: Option<String>,
 }
 
 impl Tables<'_> {
-    /// Returns the copies of files that were in the way.
-    pub fn write(&self, grades: &[Grade]) -> Result<Vec<PathBuf>, String> {
+    /// `before` has the grades as this command found them, and `graded` as its tests left them.
+    pub fn write(&self, before: &[Grade], graded: &[Grade]) -> Result<Written, String> {
+        let mut written = Written::default();
+        let grades = self.correct(graded, &mut written.copies)?;
+        written.notices = self.corrections.notices(&grades);
+        let mut files = OwnFiles::in_folder(self.out);
+        let table = class_table::to_csv(self.course, &grades, self.corrections)?;
+        files.write(TABLE_FILE, format!("{BYTE_ORDER_MARK}{table}"))?;
+
+        let exports = Exports::load(self.out);
+        let comparison = compare(self, &exports, before, &grades);
+        if let Some(mut refusal) = comparison.refusal(self) {
+            if let Some(copy) = files.set_aside(GRADEBOOK_FILE)? {
+                let copy = shown(&copy).display();
+                refusal += &format!("\nThe earlier gradebook is now {copy}. Do not import it.");
+            }
+            written.refusal = Some(refusal);
+        } else if let Some(gradebook) = &self.gradebook {
+            written.notices.extend(self.export(gradebook, &comparison, &grades, &mut files)?);
+        }
+        written.notices.extend(comparison.notices_of_outdated(self));
+        if self.gradebook.is_some() && written.refusal.is_none() {
+            self.record_export(exports, &grades)?;
+        }
+        written.copies.splice(..0, files.copies);
+        Ok(written)
+    }
+
+    /// Whether this command's gradebook is for this part.
+    pub fn exports(&self, part: &Part) -> bool {
+        self.gradebook.is_some() && self.parts.iter().any(|it| it.name == part.name)
+    }
+
+    /// Returns the grades in the order of the roster's students.
+    pub fn listed_grades<'g>(&self, grades: &'g [Grade]) -> Vec<&'g Grade> {
+        let by_name: BTreeMap<_, _> = grades.iter().map(|grade| (&grade.name, grade)).collect();
+        self.listed.iter().map(|row| by_name[&row.name]).collect()
+    }
+
+    /// Writes the files for the service, and returns the notices about them.
+    fn export(
+        &self,
+        gradebook: &Gradebook,
+        comparison: &Comparison,
+        grades: &[Grade],
+        files: &mut OwnFiles,
+    ) -> Result<Vec<String>, String> {
+        let mut notices = gradebook.notices_of_maximums(|part| self.rules.points_for(part));
+        notices.extend(comparison.notices_of_cells(gradebook, self.parts.len()));
+        files.write(GRADEBOOK_FILE, gradebook.filled(&comparison.filled)?)?;
+        if gradebook.is_of_service() {
+            let archive = feedback::archive(&self.listed_grades(grades), self.parts[0]);
+            let (archive, notice) = archive.map_err(|error| error.to_string())?;
+            files.write(FEEDBACK_FILE, archive)?;
+            notices.extend(notice);
+        }
+        Ok(notices)
+    }
+
+    fn record_export(&self, mut exports: Exports, grades: &[Grade]) -> Result<(), String> {
+        for Part { name, .. } in self.parts {
+            let export =
+                Export { settings: self.settings.clone(), points: points_of(name, grades) };
+            exports.parts.insert(name.clone(), export);
+        }
+        exports.save(self.out)
+    }
+
+    /// Returns all grades with today's corrections, including one for each listed student. Saves
+    /// those that have changed.
+    fn correct(&self, grades: &[Grade], copies: &mut Vec<PathBuf>) -> Result<Vec<Grade>, String> {
         let mut by_name: BTreeMap<_, _> = grades.iter().map(|it| (&it.name, it.clone())).collect();
         let mut adopted = BTreeSet::new();
         for Row { name, student } in self.listed {
@@ -42,7 +124,6 @@ impl Tables<'_> {
             }
         }
         let possible = |part: &Part| self.possible(part, grades);
-        let mut copies = Vec::new();
         for (name, grade) in &mut by_name {
             let was_corrected = grade.is_corrected();
             *grade = self.corrections.apply_to_all_parts(grade, self.course, possible);
@@ -51,22 +132,7 @@ impl Tables<'_> {
                 copies.extend(save_grade(&self.out.join(name), &grade.latest(), grade)?);
             }
         }
-        let grades: Vec<Grade> = by_name.values().cloned().collect();
-        self.corrections.notices(&grades).iter().for_each(print_notice);
-
-        let mut files = OwnFiles::in_folder(self.out);
-        let table = class_table::to_csv(self.course, &grades, self.corrections)?;
-        files.write(TABLE_FILE, format!("{BYTE_ORDER_MARK}{table}"))?;
-        if let Some(gradebook) = &self.gradebook {
-            let listed: Vec<&Grade> = self.listed.iter().map(|row| &by_name[&row.name]).collect();
-            self.notice_of_missing(&listed).iter().for_each(print_notice);
-            files.write(GRADEBOOK_FILE, gradebook.filled(&listed)?)?;
-            if gradebook.is_of_service() {
-                let archive = feedback::archive(&listed, self.parts[0]);
-                files.write(FEEDBACK_FILE, archive.map_err(|error| error.to_string())?)?;
-            }
-        }
-        Ok([files.copies, copies].concat())
+        Ok(by_name.into_values().collect())
     }
 
     /// Returns the full points of a part. Its policy may be that of an earlier command.
@@ -78,24 +144,5 @@ impl Tables<'_> {
             Some(saved) if !(is_of_command && lacks_upload(&saved)) => saved.possible,
             _ => self.rules.points_for(part),
         }
-    }
-
-    /// Names a student who lacks parts of this command, and those parts unless they are all.
-    fn missing(&self, grade: &Grade) -> Option<String> {
-        let student = grade.student.as_ref()?;
-        let names = self.parts.iter().map(|part| part.name.as_str());
-        let lacking: Vec<&str> = names.filter(|name| grade.part(name).is_none()).collect();
-        match lacking.len() {
-            0 => None,
-            count if count == self.parts.len() => Some(student.to_string()),
-            _ => Some(format!("{student} for {}", lacking.join(" and "))),
-        }
-    }
-
-    fn notice_of_missing(&self, listed: &[&Grade]) -> Option<String> {
-        let list = Vec::from_iter(listed.iter().filter_map(|grade| self.missing(grade))).join("; ");
-        let text =
-            format!("these students have no upload, so their cells stay as they are: {list}");
-        (!list.is_empty()).then_some(text)
     }
 }

@@ -57,7 +57,7 @@ fn mistakes_are_shown_where_they_stand() {
         ("parts = [“2A”]\nruns = 1", "'“' is not ASCII"),
         ("parts = [\"2A\"]\nruns ＝ 1", "'＝' is not ASCII"),
         ("parts = [\"2A\"]\nruns = 1\n[part.2B]\npoints = 5", no_effect),
-        ("processes = true\nparts = [\"2A\"]\nseeds = \"7\"", "processes = true needs runs"),
+        ("processes = true\nparts = [\"2A\"]\nseeds = \"7\"", "`processes = true` needs `runs`"),
         ("processes = true\nparts = [\"3\"]\nruns = 1", "not possible for 3R: its"),
         ("parts = [\"2A\"]\nruns = 1\n[part.2A]\nabove = 50", "from 0 to 1"),
     ] {
@@ -91,7 +91,7 @@ fn points_that_replace_those_of_the_course_are_announced() {
         let rules = read(format!("parts = [\"2\"]\nruns = 1\n{more}")).expect("valid rules");
         rules.replaced_points_notice(&Course::load())
     };
-    let expected = "`points` replaces the course's points: 2D is worth 5 instead of 100";
+    let expected = "the policy replaces the course's points: 2D is worth 5 instead of 100";
     assert_eq!(notice("[part.2D]\npoints = 5").as_deref(), Some(expected));
     assert_eq!([notice(""), notice("[score]\npoints = 100")], [None, None]);
 }

@@ -1,18 +1,13 @@
-//! Finds the student whom an upload or a saved grade names. Ids and whole names count, and nothing
-//! that is merely similar.
+//! Finds the student whom an upload or a saved grade names. An exact match wins. A loose match
+//! counts only if no other student fits, and the staff are asked to check it.
 
+use crate::grade::names::{are_equivalent, are_identical, composed, letters, lowercase};
+use crate::grade::names::{without_accents, words};
 use crate::grade::sanitize::escape_control_characters;
-use crate::grade::spreadsheet::letters;
-use crate::grade::uploads::files::name_without_archive_ending;
-use crate::grade::uploads::upload_names::{ExportedName, Service, personal_words};
+use crate::grade::students::clue::Clue;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
-use unicode_normalization::UnicodeNormalization;
-use unicode_normalization::char::is_combining_mark;
-
-/// A shorter number in the name of an upload may count a lab or a version.
-const MIN_ID_LENGTH: usize = 3;
 
 #[derive(Debug, Default, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Person {
@@ -23,13 +18,18 @@ pub struct Person {
 
 impl Person {
     pub fn new(name: &str, ids: impl IntoIterator<Item = impl AsRef<str>>) -> Person {
-        let clean = |text: &str| escape_control_characters(text.trim());
+        let clean = |text: &str| escape_control_characters(&composed(text.trim()));
         let ids = ids.into_iter().map(|id| clean(id.as_ref())).filter(|id| !id.is_empty());
         Person { name: clean(name), ids: ids.collect() }
     }
 
     pub fn id(&self) -> &str {
         self.ids.first().map_or("", String::as_str)
+    }
+
+    /// A saved grade may have the name with decomposed accents.
+    pub fn is(&self, other: &Person) -> bool {
+        Person::new(&self.name, &self.ids) == Person::new(&other.name, &other.ids)
     }
 
     /// Returns a name that any file system can store: `Ames-Alice_11`.
@@ -51,100 +51,39 @@ impl fmt::Display for Person {
     }
 }
 
-pub fn words(text: &str) -> Vec<&str> {
-    text.split(|it: char| !it.is_alphanumeric()).filter(|word| !word.is_empty()).collect()
+/// The students whom a name identifies: none, one, or the members of a group.
+#[derive(Debug, Default, Clone, PartialEq)]
+pub struct Match {
+    pub students: Vec<usize>,
+    /// Whether the staff must check the match.
+    pub is_loose: bool,
 }
 
-/// Whether a name has a word of another one, apart from initials. This only confirms an id, so it
-/// ignores accents, which tell Hùng from Hưng.
-fn has_word_of(name: &str, other: &str) -> bool {
-    let own = words_without_accents(name);
-    let others = words_without_accents(other);
-    if others.iter().any(|word| word.len() > 1 && own.contains(word)) {
-        return true;
-    }
-    // Canvas joins the words of a name, and a short word such as `li` is then part of many names.
-    let [joined] = &own[..] else { return false };
-    let is_word = |rest: &str| others.iter().any(|word| word == rest);
-    others.iter().any(|word| match word.len() {
-        ..3 => joined.strip_prefix(word).is_some_and(is_word),
-        3 => joined.starts_with(word) || joined.ends_with(word),
-        _ => joined.contains(word),
-    })
-}
-
-fn words_without_accents(name: &str) -> Vec<String> {
-    let plain: String = name.nfd().filter(|it| !is_combining_mark(*it)).collect();
-    words(&plain).into_iter().map(letters).collect()
-}
-
-/// What is known about the student who is sought.
-#[derive(Debug, Default)]
-pub struct Clue {
-    name: String,
-    ids: Vec<String>,
-    /// These may be ids, so they only confirm a name. Leading zeros do not count.
-    numbers: Vec<String>,
-    /// Whether somebody with the same name, but without one of the ids, is another person.
-    needs_id: bool,
-    /// Whether the name is surely a person's, unlike the word in `1001_solution`.
-    is_real_name: bool,
-}
-
-impl Clue {
-    pub fn of_person(person: &Person) -> Clue {
-        let Person { name, ids } = person.clone();
-        Clue { name, needs_id: !ids.is_empty(), is_real_name: true, numbers: ids.clone(), ids }
+impl Match {
+    pub fn certain(students: impl IntoIterator<Item = usize>) -> Match {
+        Match { students: Vec::from_iter(students), is_loose: false }
     }
 
-    /// A service's own number may be unknown to the roster, so a name is enough there.
-    pub fn of_export(exported: &ExportedName) -> Clue {
-        let Person { name, ids } = exported.person();
-        match exported.service {
-            Service::Blackboard => Clue { ids, ..Clue::default() },
-            _ => Clue { name, numbers: ids, ..Clue::default() },
-        }
+    pub fn loose(students: impl IntoIterator<Item = usize>) -> Match {
+        let students = Vec::from_iter(students);
+        Match { is_loose: !students.is_empty(), students }
     }
 
-    /// Ids of different kinds may be equal by chance. Then the names have nothing in common.
-    fn contradicts(&self, person: &Person) -> bool {
-        let [ours, theirs] = [&self.name, &person.name].map(|name| letters(name));
-        // One list may have the name in Chinese, and the other in Pinyin.
-        let is_latin = |name: &str| name.contains(|it: char| it.is_ascii_alphabetic());
-        let are_comparable =
-            !ours.is_empty() && !theirs.is_empty() && is_latin(&ours) == is_latin(&theirs);
-        let shares_word =
-            has_word_of(&self.name, &person.name) || has_word_of(&person.name, &self.name);
-        let shared_ids = person.ids.iter().filter(|id| self.ids.contains(id)).count();
-        self.is_real_name && are_comparable && !shares_word && shared_ids < 2
-    }
-
-    /// Reads a name that a person chose, such as `1001_Ann_Li-raft.zip`.
-    pub fn of_name(upload: &str) -> Clue {
-        let stem = name_without_archive_ending(upload.as_ref());
-        let has_digit = |word: &String| word.contains(|it: char| it.is_ascii_digit());
-        let (logins, names): (Vec<String>, _) =
-            personal_words(&stem).into_iter().partition(has_digit);
-        // In `1001张三`, nothing separates the id from the name.
-        let numbers = stem.split(|it: char| !it.is_ascii_alphanumeric()).map(String::from);
-        let numbers: Vec<String> = numbers.filter(|it| it.parse::<u128>().is_ok()).collect();
-        let mut ids = [logins, numbers.clone()].concat();
-        ids.retain(|id| id.len() >= MIN_ID_LENGTH);
-        let needs_id = !ids.is_empty();
-        if !needs_id {
-            ids.extend([".", "-", "_"].map(|separator| names.join(separator)));
-        }
-        ids.push(stem);
-        Clue { name: names.concat(), ids, numbers, needs_id, is_real_name: false }
+    pub fn is_nobody(&self) -> bool {
+        self.students.is_empty()
     }
 }
+
+/// Positions in [`People::all`].
+type Students = BTreeSet<usize>;
 
 /// The students of a class, who are known by their position.
 #[derive(Debug, Default)]
 pub struct People {
     pub all: Vec<Person>,
-    by_id: BTreeMap<String, BTreeSet<usize>>,
-    by_name: BTreeMap<String, BTreeSet<usize>>,
+    by_id: BTreeMap<String, Students>,
+    /// The keys are the loose spellings of each name.
+    by_name: BTreeMap<String, Students>,
 }
 
 impl People {
@@ -152,13 +91,10 @@ impl People {
         let mut people = People::default();
         for (position, person) in all.iter().enumerate() {
             for id in &person.ids {
-                people.by_id.entry(id.to_lowercase()).or_default().insert(position);
+                people.by_id.entry(lowercase(id)).or_default().insert(position);
             }
-            // The family name may come first or last.
-            let mut words = words(&person.name);
-            for _ in 0..words.len() {
-                words.rotate_left(1);
-                people.by_name.entry(letters(&words.concat())).or_default().insert(position);
+            for spelling in loose_spellings(&person.name) {
+                people.by_name.entry(spelling).or_default().insert(position);
             }
         }
         People { all, ..people }
@@ -166,115 +102,115 @@ impl People {
 
     /// Returns the only student who fits, if any does. The error continues a sentence that begins
     /// with the source of the clue.
-    pub fn find(&self, clue: &Clue) -> Result<Option<usize>, String> {
-        let with_id = clue.ids.iter().filter_map(|id| self.by_id.get(&id.to_lowercase()));
-        let mut with_id: BTreeSet<usize> = with_id.flatten().copied().collect();
-        let mut named = self.by_name.get(&letters(&clue.name)).cloned().unwrap_or_default();
-        let is_confirmed = |it: &usize| with_id.contains(it) || self.has_number(*it, clue);
-        if named.iter().any(is_confirmed) {
-            let is_exact = !named.is_disjoint(&with_id);
-            named.retain(|it| if is_exact { with_id.contains(it) } else { is_confirmed(it) });
-            return self.only(named);
+    pub fn find(&self, clue: &Clue) -> Result<Match, String> {
+        let named = self.with_name(clue);
+        let with_id = self.with_any_id(&clue.ids);
+        let with_inner_id = self.with_any_id(&clue.inner_ids);
+        let with_some_id = &with_id | &with_inner_id;
+
+        let confirmed = &named & &with_some_id;
+        if !confirmed.is_empty() {
+            return self.only(&confirmed, with_some_id != confirmed);
         }
-        if named.is_empty() {
-            with_id.retain(|it| !clue.contradicts(&self.all[*it]));
+        let with_number = self.those(&named, |person| has_number(person, clue));
+        if !with_number.is_empty() {
+            let has_rival = with_number != named || !with_some_id.is_empty();
+            return self.only(&with_number, has_rival);
         }
-        if clue.needs_id && with_id.is_empty() {
-            named.retain(|it| self.all[*it].ids.is_empty());
+        if with_id.is_empty() {
+            self.find_by_name(clue, &named, &with_inner_id)
+        } else {
+            self.find_by_id(clue, &named, &with_id)
         }
-        self.only(&named | &with_id)
     }
 
-    fn has_number(&self, position: usize, clue: &Clue) -> bool {
-        let mut ids = self.all[position].ids.iter().map(|id| id.trim_start_matches('0'));
-        ids.any(|id| clue.numbers.iter().any(|number| number.trim_start_matches('0') == id))
+    /// Decides if some students have the clue's id, but none of them has its name.
+    fn find_by_id(
+        &self,
+        clue: &Clue,
+        named: &Students,
+        with_id: &Students,
+    ) -> Result<Match, String> {
+        if !clue.is_real_name {
+            let rivals = self.those(named, |person| are_equivalent(&person.name, &clue.text));
+            return self.only(&(with_id | &rivals), false);
+        }
+        if !named.is_empty() {
+            return self.only(&(with_id | named), true);
+        }
+        let possible = self.those(with_id, |person| !clue.contradicts(person));
+        let is_loose = possible.iter().any(|it| clue.doubts(&self.all[*it]));
+        self.only(&possible, is_loose)
     }
 
-    fn only(&self, fitting: BTreeSet<usize>) -> Result<Option<usize>, String> {
-        if fitting.len() < 2 {
-            return Ok(fitting.first().copied());
+    /// Decides if no student has the clue's id, except perhaps an id inside its text.
+    fn find_by_name(
+        &self,
+        clue: &Clue,
+        named: &Students,
+        with_inner_id: &Students,
+    ) -> Result<Match, String> {
+        let is_whole_text = |person: &Person| are_identical(&person.name, &clue.text);
+        let may_be_meant = |person: &Person| {
+            let is_exact = !clue.is_real_name && is_whole_text(person);
+            is_exact || !with_inner_id.is_empty() || !clue.excludes(person)
+        };
+        let named = self.those(named, may_be_meant);
+        let mut fitting = self.those(&named, is_whole_text);
+        if fitting.is_empty() {
+            fitting = &(&named | with_inner_id) | &self.with_any_id(&clue.logins);
         }
-        let names: Vec<String> = fitting.iter().map(|it| self.all[*it].to_string()).collect();
-        Err(format!("fits {}", names.join(" and ")))
+        let is_certain = |person: &Person| {
+            are_equivalent(&person.name, &clue.text) && !clue.has_other_id_than(person)
+        };
+        self.only(&fitting, self.those(&fitting, is_certain).is_empty())
     }
+
+    fn with_name(&self, clue: &Clue) -> Students {
+        let spellings = [letters(&clue.text), letters(&clue.name)];
+        spellings.iter().filter_map(|it| self.by_name.get(it)).flatten().copied().collect()
+    }
+
+    fn with_any_id(&self, ids: &[String]) -> Students {
+        ids.iter().filter_map(|id| self.by_id.get(&lowercase(id))).flatten().copied().collect()
+    }
+
+    fn those(&self, students: &Students, is_wanted: impl Fn(&Person) -> bool) -> Students {
+        students.iter().copied().filter(|it| is_wanted(&self.all[*it])).collect()
+    }
+
+    fn only(&self, fitting: &Students, is_loose: bool) -> Result<Match, String> {
+        let students = fitting.iter().copied();
+        match fitting.len() {
+            2.. => Err(format!("fits {}", self.list(students))),
+            _ if is_loose => Ok(Match::loose(students)),
+            _ => Ok(Match::certain(students)),
+        }
+    }
+
+    pub fn list(&self, students: impl IntoIterator<Item = usize>) -> String {
+        Vec::from_iter(students.into_iter().map(|it| self.all[it].to_string())).join(" and ")
+    }
+}
+
+/// Returns the letters of a name, with the family name first or last, and with or without accents.
+/// An upload may leave accents out, but it never has other ones: Hùng and Hưng are two people.
+fn loose_spellings(name: &str) -> Vec<String> {
+    let mut words = words(name);
+    let mut spellings = Vec::new();
+    for _ in 0..words.len() {
+        words.rotate_left(1);
+        let joined = words.concat();
+        spellings.extend([letters(&joined), letters(&without_accents(&joined))]);
+    }
+    spellings.retain(|spelling| !spelling.is_empty());
+    spellings
+}
+
+fn has_number(person: &Person, clue: &Clue) -> bool {
+    let mut ids = person.ids.iter().map(|id| id.trim_start_matches('0'));
+    ids.any(|id| clue.numbers.iter().any(|number| number.trim_start_matches('0') == id))
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_an_id_or_a_whole_name_finds_a_student() {
-        let class = [
-            ("Li Ming", "1001"),
-            ("Li Ming", "1002"),
-            ("Ames, Alice", "007"),
-            ("Bo", "7"),
-            ("张三", "2"),
-            ("Cy Dee", "cy.d"),
-            ("Lê Hùng", "8"),
-        ];
-        let people = People::new(class.map(|(name, id)| Person::new(name, [id])).into());
-        for (upload, expected) in [
-            ("1002.zip", Ok(Some(1))),
-            ("Li_Ming_1001-raft.tar.gz", Ok(Some(0))),
-            ("1001李明", Ok(Some(0))),
-            ("alice ames lab2", Ok(Some(2))),
-            ("007", Ok(Some(2))),
-            ("7", Ok(Some(3))),
-            ("0007_bo", Ok(Some(3))),
-            ("张三", Ok(Some(4))),
-            ("raft-cy.d", Ok(Some(5))),
-            ("Lê Hùng", Ok(Some(6))),
-            ("Lê Hưng", Ok(None)),
-            ("alice", Ok(None)),
-            ("zed-lab-2", Ok(None)),
-            ("li-ming-hua", Ok(None)),
-            ("1099_bo", Ok(None)),
-            ("li-ming", Err("fits Li Ming (1001) and Li Ming (1002)")),
-            ("1001_bo", Err("fits Li Ming (1001) and Bo (7)")),
-        ] {
-            let found = people.find(&Clue::of_name(upload));
-            assert_eq!(found, expected.map_err(String::from), "{upload}");
-        }
-    }
-
-    #[test]
-    fn an_equal_number_does_not_outweigh_another_name() {
-        let people = People::new(vec![Person::new("Lee, Robert", ["12", "rl@example.edu"])]);
-        let find = |name, ids: &[&str]| people.find(&Clue::of_person(&Person::new(name, ids)));
-        assert_eq!(find("Cy Dee", &["11", "12"]), Ok(None));
-        assert_eq!(find("Cy Dee", &["12", "rl@example.edu"]), Ok(Some(0)));
-        for name in ["leebob", "李明", ""] {
-            assert_eq!(find(name, &["12"]), Ok(Some(0)), "{name}");
-        }
-    }
-
-    #[test]
-    fn names_share_whole_words_with_or_without_accents() {
-        for (one, other, is_same) in [
-            ("Bo Li", "amesalice", false),
-            ("Bo Li", "linalice", false),
-            ("Alice M. Ames", "Bo M. Wu", false),
-            ("Ann Lee", "Hannah Leeds", false),
-            ("Bo Li", "Li, Robert", true),
-            ("Bo M. Li", "libo", true),
-            ("Jan Berg", "vandenbergjohannes", true),
-            ("Alice M. Ames", "amesalice", true),
-            ("José Núñez", "Jose Nunez", true),
-            ("José Núñez", "nunezpepe", true),
-        ] {
-            for (listed, sought) in [(one, other), (other, one)] {
-                let people = People::new(vec![Person::new(listed, ["12"])]);
-                let found = people.find(&Clue::of_person(&Person::new(sought, ["12"])));
-                assert_eq!(found, Ok(is_same.then_some(0)), "{sought} as {listed}");
-            }
-        }
-    }
-
-    #[test]
-    fn a_name_cannot_lead_out_of_the_folder_of_the_grades() {
-        assert_eq!(Person::new("../=A, b", ["a.b@c.edu"]).folder_name(), "A-b_a-b");
-        assert_eq!(Person::new("..", [""]).folder_name(), "student");
-    }
-}
+mod tests;

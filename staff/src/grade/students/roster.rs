@@ -1,10 +1,14 @@
 //! The list of a class: Canvas's gradebook, Moodle's grading worksheet, or a plain table of ids and
 //! names. docs/grading.md names the sources of these formats.
 
-use crate::grade::spreadsheet::{Table, cell, letters};
-use crate::grade::students::people::{Clue, People, Person};
+pub mod moodle;
+
+use crate::grade::spreadsheet::{Table, cell};
+use crate::grade::students::clue::Clue;
+use crate::grade::students::people::{Match, People, Person};
 use crate::grade::uploads::upload_names::{ExportedName, Service};
 use handout::files::about;
+use moodle::participant;
 use std::collections::BTreeMap;
 use std::path::Path;
 
@@ -34,12 +38,6 @@ const NAMES: &[&str] =
 const FIRST_NAMES: &[&str] = &["First name", "Vorname"];
 const LAST_NAMES: &[&str] = &["Last name", "Surname", "Nachname"];
 
-/// Moodle's words in English, German and Chinese.
-const PARTICIPANT: &[&str] = &["Participant", "Teilnehmer/in", "参与人", "参与者"];
-const GROUP: &[&str] = &["Group", "Gruppe", "小组"];
-const STATUS: &[&str] = &["Status", "状态"];
-const LATE: &[&str] = &[" late", " zu spät", "迟", "之后"];
-
 /// Canvas's row below the headings, in any language.
 pub const POINTS_POSSIBLE: &str = "Points Possible";
 
@@ -55,6 +53,8 @@ pub struct Roster {
     pub identifying_columns: Vec<usize>,
     /// The students by their first id. Moodle gives them another number in each assignment.
     by_number: BTreeMap<String, usize>,
+    /// The members of each of Moodle's groups.
+    groups: BTreeMap<String, Vec<usize>>,
 }
 
 impl Roster {
@@ -88,7 +88,10 @@ impl Roster {
             if !number.is_empty()
                 && let Some(other) = by_number.insert(number, people.len())
             {
-                return Err(format!("{} and {person} have the same id: fix one", people[other]));
+                return Err(format!(
+                    "{} and {person} have the same id: correct one",
+                    people[other]
+                ));
             }
             people.push(person);
             rows.push(position);
@@ -98,63 +101,40 @@ impl Roster {
             return Err(format!("no students found under {:?}: {advice}", table.headings));
         }
         let identifying_columns = names.into_iter().flatten().chain(ids).collect();
-        Ok(Roster {
+        let mut roster = Roster {
             table,
             service,
             identifying_columns,
             people: People::new(people),
             rows,
             by_number,
-        })
+            groups: BTreeMap::new(),
+        };
+        roster.groups = roster.read_groups();
+        Ok(roster)
     }
 
     /// Returns the students whom the name of an upload identifies. Only Moodle names a whole team.
-    pub fn owners_of(&self, upload: &str) -> Result<Vec<usize>, String> {
-        let find = |clue| self.people.find(&clue).map(Vec::from_iter);
+    /// The error continues a sentence that begins with the name.
+    pub fn owners_of(&self, upload: &str) -> Result<Match, String> {
+        let find = |clue| self.people.find(&clue);
         let Some(exported) = ExportedName::parse(upload) else {
             return find(Clue::of_name(upload));
         };
         let person = exported.person();
         let numbered = self.by_number.get(person.id()).copied();
         match self.service.filter(|service| *service == exported.service) {
-            Some(Service::Moodle) => match self.participant_named(&person) {
-                Some(student) => Ok(vec![student]),
-                None => Ok(self.members_of(&person.name)),
-            },
-            Some(_) => Ok(Vec::from_iter(numbered)),
+            Some(Service::Moodle) => self.owners_in_moodle(&person),
+            Some(_) => Ok(Match::certain(numbered)),
             // A plain table may list Canvas's numbers, which do not change.
             None if exported.is_canvas() && numbered.is_some() => find(Clue::of_person(&person)),
             None => find(Clue::of_export(&exported)),
         }
     }
 
-    /// The number in a team's upload is that of the group, so the name must agree too.
-    fn participant_named(&self, uploader: &Person) -> Option<usize> {
-        let name = letters(&uploader.name);
-        let is_named = |student: &usize| {
-            let own = letters(&self.people.all[*student].name);
-            name.ends_with(own.trim_end_matches(|it: char| it.is_ascii_digit())) || name == own
-        };
-        self.by_number.get(uploader.id()).copied().filter(is_named)
-    }
-
-    /// Whether Moodle has named an upload after a group, whose members may change.
-    pub fn is_of_group(&self, upload: &str) -> bool {
-        let exported = ExportedName::parse(upload).filter(|it| it.service == Service::Moodle);
-        let Some(uploader) = exported.map(|it| it.person()) else { return false };
-        self.participant_named(&uploader).is_none() && !self.members_of(&uploader.name).is_empty()
-    }
-
-    fn members_of(&self, group_name: &str) -> Vec<usize> {
-        let name = letters(group_name);
-        let Some(group) = self.table.column(GROUP) else { return Vec::new() };
-        (0..self.rows.len()).filter(|it| letters(&self.row(*it)[group]) == name).collect()
-    }
-
-    /// Only Moodle's worksheet says whether a student was late.
-    pub fn is_late(&self, student: usize) -> Option<bool> {
-        let status = self.table.column(STATUS).filter(|_| self.service == Some(Service::Moodle))?;
-        Some(LATE.iter().any(|word| self.row(student)[status].contains(word)))
+    /// Whether the name of an upload fits at least one student.
+    pub fn lists(&self, upload: &str) -> bool {
+        !self.owners_of(upload).is_ok_and(|owners| owners.is_nobody())
     }
 
     fn row(&self, student: usize) -> &[String] {
@@ -168,9 +148,4 @@ fn service_of(table: &Table) -> Option<Service> {
         return Some(Service::Canvas);
     }
     table.rows.iter().any(|row| participant(&row[0]).is_some()).then_some(Service::Moodle)
-}
-
-/// Returns the number in `Participant 102`.
-fn participant(cell: &str) -> Option<&str> {
-    PARTICIPANT.iter().find_map(|word| cell.trim().strip_prefix(word)).map(str::trim)
 }

@@ -5,6 +5,7 @@ mod by_name;
 mod by_person;
 mod saved_rows;
 
+use crate::grade::names::{are_identical, lowercase};
 use crate::grade::results::sheet::Grade;
 use crate::grade::students::people::{People, Person};
 use crate::grade::students::roster::Roster;
@@ -13,6 +14,8 @@ use crate::grade::uploads::upload_names::Service;
 use course::Part;
 use saved_rows::SavedRows;
 use std::collections::{BTreeMap, BTreeSet};
+
+pub const WRONG_MATCH_ADVICE: &str = "To undo a wrong match, see docs/grading.md#a-wrong-match";
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct Row {
@@ -56,7 +59,8 @@ pub fn assign(
         for row in rows {
             if let Some(other) = owners.insert(&row.name, &handed_in.name) {
                 return Err(format!(
-                    "{other} and {} both belong to {}: grade them one after the other",
+                    "nothing was graded, because the uploads {other} and {} both belong to {}. \
+                     Remove the one that should not count, or rename it to its student's id",
                     handed_in.name, row.name
                 ));
             }
@@ -102,21 +106,31 @@ impl<'r> RowFinder<'r> {
         // The table puts an apostrophe before a name that looks like a formula.
         let rows = self.0.get(&key).or_else(|| self.0.get(&search_key(word.strip_prefix('\'')?)));
         let advice = "use a name or an id from grades.csv";
-        match rows.map_or(&[][..], Vec::as_slice) {
-            [] => Err(format!("unknown student {word:?}: {advice}")),
+        let rows = match rows.map_or(&[][..], Vec::as_slice) {
+            [] => return Err(format!("unknown student {word:?}: {advice}")),
+            [only] => return Ok(only),
+            several => several,
+        };
+        let is_row = |row: &&Row| row.name == word;
+        let is_student = |row: &&Row| {
+            row.student.as_ref().is_some_and(|student| are_identical(&student.name, word))
+        };
+        let mut exact: Vec<&Row> = rows.iter().copied().filter(is_row).collect();
+        if exact.is_empty() {
+            exact.extend(rows.iter().copied().filter(is_student));
+        }
+        let names: Vec<&str> = rows.iter().map(|row| row.name.as_str()).collect();
+        match exact[..] {
             [only] => Ok(only),
-            several => several.iter().copied().find(|row| row.name == word).ok_or_else(|| {
-                let names: Vec<&str> = several.iter().map(|row| row.name.as_str()).collect();
-                format!("{word:?} fits {}: {advice}", names.join(" and "))
-            }),
+            _ => Err(format!("{word:?} fits {}: {advice}", names.join(" and "))),
         }
     }
 }
 
 /// `Ames, Alice` and `alice ames` have the same key.
 fn search_key(text: &str) -> String {
-    let lowercase = text.to_lowercase().replace(',', " ");
-    let mut words: Vec<&str> = lowercase.split_whitespace().collect();
+    let text = lowercase(text).replace(',', " ");
+    let mut words: Vec<&str> = text.split_whitespace().collect();
     words.sort();
     words.join(" ")
 }

@@ -133,7 +133,8 @@ impl<'g> Grader<'g> {
             grade.name.clone_from(name);
             records::save(&mut grade, &found, self.output_folder, rules.records);
             if let Err(why) = evidence.save(self.output_folder, &grade) {
-                print_notice(format!("the failed seeds of {name} are not kept: {why}"));
+                let what = format!("the failed runs of {name} could not be saved for an appeal");
+                print_notice(format!("{what}: {why}"));
             }
         }
         Grade { needs_review: grade.score.is_none() && is_incomplete, ..grade }

@@ -23,7 +23,7 @@ pub fn save(grade: &mut Grade, found: &BTreeMap<String, PartResults>, out: &Path
         match copy(record, &folder, &test.test) {
             Ok(name) => test.record = hands_out.then(|| format!("records/{}", name.display())),
             // The points stand without it.
-            Err(why) => eprintln!("NOTICE: a record of {} is not kept: {why}", grade.name),
+            Err(why) => eprintln!("NOTICE: a record of {} could not be saved: {why}", grade.name),
         }
     }
 }

@@ -84,8 +84,8 @@ impl<'s> Tester<'s> {
     fn isolate(&mut self) -> Result<(), String> {
         if let Some(why) = self.work_tree.isolate()? {
             eprintln!(
-                "NOTICE: submissions run without a sandbox: {why}. Only the restricted crates keep \
-                 them away from your files and your network."
+                "NOTICE: submissions run without a sandbox: {why}. Only the checks at compile time \
+                 keep the students' code away from your files and your network."
             );
         }
         Ok(())

@@ -2,6 +2,7 @@
 //! contains the whole class.
 
 use crate::grade::copies::answers;
+use crate::grade::names::composed;
 use crate::grade::results::corrections::CORRECTIONS_FILE;
 use crate::grade::results::gradebook::GRADEBOOK_FILE;
 use crate::grade::results::saved_grades::TABLE_FILE;
@@ -76,7 +77,9 @@ impl Class {
         let mut metadata = match metadata {
             Ok(metadata) => metadata,
             Err(why) => {
-                return self.notices.push(format!("{METADATA_FILE} is not used: {why}"));
+                return self.notices.push(format!(
+                    "{METADATA_FILE} could not be read, so the teams and times are unknown: {why}"
+                ));
             }
         };
         for student in &mut self.students {
@@ -91,8 +94,9 @@ impl Class {
 /// Gradescope's name for the folder of one student's upload.
 const GRADESCOPE_FOLDER: &str = "submission";
 
-/// Reads the submissions of a class. If this returns an error, nothing is graded.
-pub fn read(paths: &[PathBuf]) -> Result<Class, String> {
+/// Reads the submissions of a class. If this returns an error, nothing is graded. `is_listed` says
+/// whether the name of an upload fits a student of the roster.
+pub fn read(paths: &[PathBuf], is_listed: &dyn Fn(&str) -> bool) -> Result<Class, String> {
     let mut paths: Vec<PathBuf> = rejoin_split_paths(paths)
         .iter()
         .map(|path| existing_absolute_path(path))
@@ -104,7 +108,7 @@ pub fn read(paths: &[PathBuf]) -> Result<Class, String> {
         [path] if !path.ends_with(GRADESCOPE_FOLDER) => {
             let mut files = read_only_path(path)?;
             let notices = answers::take_notices(path, &mut files);
-            let mut class = read_student_or_class(path, files)?;
+            let mut class = read_student_or_class(path, files, is_listed)?;
             class.notices.extend(notices);
             class
         }
@@ -152,12 +156,20 @@ fn read_each(paths: Vec<PathBuf>) -> Result<Class, String> {
 }
 
 /// Reads a path that contains one student's submission or the whole class.
-fn read_student_or_class(path: &Path, mut files: SubmittedFiles) -> Result<Class, String> {
+fn read_student_or_class(
+    path: &Path,
+    mut files: SubmittedFiles,
+    is_listed: &dyn Fn(&str) -> bool,
+) -> Result<Class, String> {
     let skipped = files.iter().filter(|(_, file)| **file == SubmittedFile::Skipped);
     let mut skipped: BTreeSet<PathBuf> = skipped.map(|(path, _)| path.clone()).collect();
     files.retain(|path, _| !skipped.contains(path));
     let crates = submission::find_crates(&files);
-    if let Some(export) = class_export::split_class(&files, &crates) {
+    // A student's own upload stays theirs, whatever the folder in it is called.
+    let name = name_encoding::decode_os_name(path.file_name().unwrap_or_default());
+    let of_one = || class_export::split_class_of_one(&files, &crates, is_listed);
+    let export = class_export::split_class(&files, &crates);
+    if let Some(export) = export.or_else(|| of_one().filter(|_| !is_listed(&name))) {
         drop(files);
         return read_export(path, export, skipped);
     }
@@ -254,10 +266,10 @@ fn student_names(paths: &[PathBuf]) -> Result<Vec<String>, String> {
     };
     let mut by_last: BTreeMap<String, Vec<&PathBuf>> = BTreeMap::new();
     for path in paths {
-        by_last.entry(last(path)).or_default().push(path);
+        by_last.entry(composed(&last(path))).or_default().push(path);
     }
     let name = |path: &PathBuf| {
-        let alike = &by_last[&last(path)];
+        let alike = &by_last[&composed(&last(path))];
         let differing = Some(distinguishing_name(path, alike)).filter(|name| !name.is_empty());
         differing.filter(|_| alike.len() > 1).unwrap_or_else(|| last(path))
     };
@@ -266,9 +278,11 @@ fn student_names(paths: &[PathBuf]) -> Result<Vec<String>, String> {
     for (name, path) in names.iter().zip(paths) {
         if [TABLE_FILE, GRADEBOOK_FILE, CORRECTIONS_FILE].contains(&name.as_str()) {
             let path = path.display();
-            return Err(format!("{path} has the name of the table of grades: move or rename it"));
+            return Err(format!(
+                "{path} has the name of a table that grading writes or reads: rename it"
+            ));
         }
-        if let Some(other) = taken.insert(name, path) {
+        if let Some(other) = taken.insert(composed(name), path) {
             let (other, path) = (other.display(), path.display());
             return Err(format!("{other} and {path} are both called {name:?}: rename one"));
         }

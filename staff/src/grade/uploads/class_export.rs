@@ -27,17 +27,41 @@ pub struct ClassExport {
 
 /// Returns the entries of a class, or `None` if the files are one student's.
 pub fn split_class(files: &SubmittedFiles, crates: &[SubmittedCrate]) -> Option<ClassExport> {
+    let by_names = || class_folder_by_names(files, crates).filter(|(_, owners)| *owners > 1);
     let folder = class_folder_by_metadata(files, crates)
-        .or_else(|| class_folder_by_names(files, crates))
+        .or_else(|| by_names().map(|(folder, _)| folder))
         .or_else(|| class_folder_by_crates(files, crates))?;
+    Some(split_at(files, &folder))
+}
+
+/// Returns the entries of an export with a single student. Such an export looks like one student's
+/// upload, so only a roster can tell the two apart.
+pub fn split_class_of_one(
+    files: &SubmittedFiles,
+    crates: &[SubmittedCrate],
+    is_listed: &dyn Fn(&str) -> bool,
+) -> Option<ClassExport> {
+    let exported = class_folder_by_names(files, crates).map(|(folder, _)| folder);
+    let folder = exported.clone().unwrap_or_default();
     let (folders, loose) = folders_and_files(files, &folder);
+    let mut names = folders.union(&loose).filter_map(|name| name.to_str());
+    let name = match exported {
+        Some(_) => names.find(|name| ExportedName::parse(name).is_some())?,
+        None if folders.len() == 1 => folders.first()?.to_str()?,
+        None => return None,
+    };
+    is_listed(name).then(|| split_at(files, &folder))
+}
+
+fn split_at(files: &SubmittedFiles, folder: &Path) -> ClassExport {
+    let (folders, loose) = folders_and_files(files, folder);
     let upload = |path: PathBuf| Upload::new(&path, files_relative_to(files, &path));
     let file = |path: PathBuf| (path.clone(), files[&path].clone());
-    Some(ClassExport {
+    ClassExport {
         uploads: folders.iter().map(|name| upload(folder.join(name))).collect(),
         loose: loose.iter().map(|name| file(folder.join(name))).collect(),
-        outside: entries_outside(files, &folder),
-    })
+        outside: entries_outside(files, folder),
+    }
 }
 
 /// Returns what may belong to other students than the one whose files these seem to be: copies of a
@@ -77,8 +101,11 @@ fn class_folder_by_metadata(files: &SubmittedFiles, crates: &[SubmittedCrate]) -
     crates.iter().all(is_exported).then(|| folder.to_owned())
 }
 
-/// Returns the folder of the students if a service such as Canvas named its entries.
-fn class_folder_by_names(files: &SubmittedFiles, crates: &[SubmittedCrate]) -> Option<PathBuf> {
+/// Returns the folder whose entries a service such as Canvas has named, and the number of students.
+fn class_folder_by_names(
+    files: &SubmittedFiles,
+    crates: &[SubmittedCrate],
+) -> Option<(PathBuf, usize)> {
     let student = |name: &OsStr| Some(ExportedName::parse(name.to_str()?)?.student());
     let folder_of = |path: &Path| {
         let at = path.iter().position(|name| student(name).is_some())?;
@@ -88,7 +115,8 @@ fn class_folder_by_names(files: &SubmittedFiles, crates: &[SubmittedCrate]) -> O
     let (folders, loose) = folders_and_files(files, &folder);
     let owners: BTreeSet<_> = folders.union(&loose).filter_map(|name| student(name)).collect();
     let is_owned = |it: &SubmittedCrate| folder_of(&it.solution_folder).as_ref() == Some(&folder);
-    (owners.len() > 1 && crates.iter().all(is_owned)).then_some(folder)
+    let count = owners.len();
+    crates.iter().all(is_owned).then_some((folder, count))
 }
 
 /// Returns the folder of the students if a crate occurs more than once, and not only in copies.

@@ -1,6 +1,7 @@
 //! Joins the uploads that belong to one student: an archive per crate, several attempts, loose
 //! files, or an archive next to the folder that it was unpacked into.
 
+use crate::grade::names::composed;
 use crate::grade::uploads::files::{self, SubmittedFile, SubmittedFiles};
 use crate::grade::uploads::name_encoding::decode_os_name;
 use crate::grade::uploads::origin::{Delivery, Origin};
@@ -44,7 +45,7 @@ impl Upload {
     }
 
     fn name(&self) -> String {
-        files::name_without_archive_ending(&self.path)
+        composed(&files::name_without_archive_ending(&self.path))
     }
 
     fn crates(&self) -> BTreeSet<&'static str> {

@@ -1,6 +1,7 @@
 //! Reads the names of uploads: the student's part of a name from Canvas, Moodle, Blackboard or
 //! Brightspace, and the words that mark a copy or a lab instead of a person.
 
+use crate::grade::names::{composed, lowercase};
 use crate::grade::students::people::Person;
 use course::student_crates;
 use std::collections::BTreeSet;
@@ -48,7 +49,7 @@ impl<'n> ExportedName<'n> {
     }
 
     pub fn is_late(&self) -> bool {
-        self.student() != self.owner
+        without_lateness(self.owner) != self.owner
     }
 
     /// Returns the student's name, and the service's number or login for them.
@@ -67,7 +68,7 @@ impl<'n> ExportedName<'n> {
 
     /// Identifies the student, whether the upload was late or not.
     pub fn student(&self) -> String {
-        without_lateness(self.owner)
+        composed(&without_lateness(self.owner))
     }
 }
 
@@ -112,7 +113,7 @@ fn without_lateness(owner: &str) -> String {
 pub fn is_canvas_export<'n>(names: impl Iterator<Item = &'n String>) -> bool {
     let exported: Vec<ExportedName> = names.filter_map(|name| ExportedName::parse(name)).collect();
     let first_words = exported.iter().filter_map(|name| name.owner.split('_').next());
-    let people: BTreeSet<String> = first_words.map(str::to_lowercase).collect();
+    let people: BTreeSet<String> = first_words.map(lowercase).collect();
     people.len() > 1 || exported.iter().any(ExportedName::is_late)
 }
 
@@ -121,7 +122,7 @@ pub fn is_canvas_export<'n>(names: impl Iterator<Item = &'n String>) -> bool {
 pub fn student_key(name: &str, is_canvas_export: bool) -> String {
     match ExportedName::parse(name) {
         Some(exported) if is_canvas_export || !exported.is_canvas() => exported.student(),
-        _ => without_lateness(name),
+        _ => composed(&without_lateness(name)),
     }
 }
 
@@ -138,6 +139,7 @@ pub fn personal_words(name: &str) -> Vec<String> {
         let others = [VERSION_WORDS, student_crates(), &["my", "lab", "zip", "tar", "gz", "tgz"]];
         !others.concat().contains(&word.as_str()) && !is_count(word) && !names_only_work(word)
     };
+    let name = composed(name);
     let words = name.split(SEPARATORS).filter(|word| !word.is_empty());
     words.map(str::to_lowercase).filter(is_personal).collect()
 }

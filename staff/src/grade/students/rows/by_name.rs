@@ -1,6 +1,7 @@
 //! Finds the row of an upload by its name alone.
 
 use super::{Assigned, Row, Work};
+use crate::grade::names::are_identical;
 use crate::grade::results::sheet::Grade;
 use crate::grade::uploads::class::Student;
 use crate::grade::uploads::files::name_without_archive_ending;
@@ -27,12 +28,14 @@ pub fn assign(students: Vec<Student>, saved: &[Grade], has_canvas_roster: bool) 
         let key = student_key(name, is_canvas);
         let is_alone = counts[&key] == 1;
         let mut own = rows.get(&key).cloned().unwrap_or_default();
-        own.retain(|grade| is_alone || grade.name == *name);
+        own.retain(|grade| is_alone || are_identical(&grade.name, name));
         own.sort_by_key(|grade| grade.name != *name);
         let new = new_row(&student, is_canvas && is_alone);
         let mut similar = similar.get(&student_key(name, true)).into_iter().flatten();
         if let Some(other) = similar.find(|it| own.is_empty() && !names.contains(&it.name)) {
-            assigned.notices.push(format!("{name} and {} count as different students", other.name));
+            let other = &other.name;
+            let notice = format!("{name} and the saved row {other} count as different students");
+            assigned.notices.push(notice);
         }
         let rows = continued(new, &own, &mut assigned.notices);
         assigned.works.push(Work { handed_in: student, rows });
@@ -71,12 +74,15 @@ fn continued(new: Row, saved: &[&Grade], notices: &mut Vec<String>) -> Vec<Row> 
         return saved.iter().map(|grade| Row::of(grade)).collect();
     }
     let name = &first.name;
-    if *name != new.name {
-        notices.push(format!("{} keeps the earlier name {name}", new.name));
+    if !are_identical(name, &new.name) {
+        notices.push(format!("the grade of {} goes into the existing row {name}", new.name));
     }
     for other in others {
-        let advice = "remove its folder if you no longer need it";
-        notices.push(format!("{} is an earlier grade of {name}: {advice}", other.name));
+        notices.push(format!(
+            "the rows {name} and {} belong to the same student, and this command uses the first. \
+             If you no longer need the second, remove its folder from OUT",
+            other.name
+        ));
     }
     vec![Row { name: name.clone(), student: first.student.clone().or(new.student) }]
 }

@@ -1,10 +1,15 @@
 //! Finds the row of an upload by its student, whom a roster or Gradescope's export names.
 
 use super::saved_rows::SavedRows;
-use super::{Assigned, Row, Work};
+use super::{Assigned, Row, WRONG_MATCH_ADVICE, Work};
+use crate::grade::names::lowercase;
+use crate::grade::notice_of_list;
 use crate::grade::results::sheet::Grade;
-use crate::grade::students::people::{Clue, People, Person};
-use crate::grade::students::roster::Roster;
+use crate::grade::students::clue::Clue;
+use crate::grade::students::people::{Match, People, Person};
+use crate::grade::students::roster::{Roster, moodle};
+use crate::grade::uploads::class::Student;
+use crate::grade::uploads::gradescope::METADATA_FILE;
 use crate::grade::uploads::upload_names::{ExportedName, Service};
 use std::collections::BTreeSet;
 
@@ -19,11 +24,14 @@ struct Matcher<'m> {
 /// An upload without a student keeps the row that its name gave it.
 pub fn assign(assigned: &mut Assigned, saved_rows: &SavedRows) -> Result<(), String> {
     let SavedRows { people, roster, grades: saved, .. } = *saved_rows;
-    let taken = saved.iter().map(|grade| grade.name.to_lowercase()).collect();
+    let taken = saved.iter().map(|grade| lowercase(&grade.name)).collect();
     let mut matcher = Matcher { people, roster, taken, ambiguous: Vec::new() };
     let teams: Vec<Team> = assigned.works.iter().map(|work| matcher.team_of(work)).collect();
     if !matcher.ambiguous.is_empty() {
-        return Err(format!("nothing was graded:\n{}", matcher.ambiguous.join("\n")));
+        let list = matcher.ambiguous.join("\n");
+        return Err(format!(
+            "nothing was graded, because it is not clear whose these are:\n{list}"
+        ));
     }
     check_worksheet(&assigned.works, saved_rows)?;
     let works = assigned.works.iter().zip(&teams);
@@ -34,26 +42,67 @@ pub fn assign(assigned: &mut Assigned, saved_rows: &SavedRows) -> Result<(), Str
         student: Some(person.clone()),
     };
     let listed: Vec<Row> = people.all.iter().enumerate().map(row).collect();
-    let mut unknown = Vec::new();
-    for (work, Team { members, strangers }) in assigned.works.iter_mut().zip(teams) {
-        let upload = &work.handed_in.name;
-        unknown.extend(strangers.iter().map(|person| format!("{upload} by {person}")));
+    let mut doubts = Doubts::default();
+    for (work, team) in assigned.works.iter_mut().zip(teams) {
+        doubts.add_team(work, &team, &listed);
+        let Team { members, strangers, .. } = team;
         if members.is_empty() && strangers.is_empty() {
-            unknown.push(upload.clone());
             continue;
         }
         work.rows = members.iter().map(|member| listed[*member].clone()).collect();
         work.rows.extend(strangers.into_iter().map(|it| matcher.row_of_stranger(it, saved)));
-        if let Some(late) = roster.and_then(|roster| roster.is_late(*members.first()?)) {
-            work.handed_in.deliveries.iter_mut().for_each(|it| it.origin.late = Some(late));
+        if let Some(status) = roster.and_then(|roster| roster.status(*members.first()?)) {
+            let late = moodle::is_late(status);
+            let deliveries = work.handed_in.deliveries.iter_mut();
+            deliveries.for_each(|it| it.origin.late = late.or(it.origin.late));
+            doubts.unknown_statuses.extend(late.is_none().then_some(status));
         }
     }
-    if !unknown.is_empty() {
-        let list = unknown.join("; ");
-        assigned.notices.push(format!("these uploads belong to no listed student: {list}"));
-    }
+    assigned.notices.extend(doubts.notices());
     assigned.listed = if roster.is_some() { listed } else { Vec::new() };
     Ok(())
+}
+
+/// What the staff must know about the matches.
+#[derive(Default)]
+struct Doubts<'d> {
+    unmatched: Vec<String>,
+    loose: Vec<String>,
+    /// The statuses in Moodle's worksheet that do not show whether an upload was late.
+    unknown_statuses: Vec<&'d str>,
+}
+
+impl Doubts<'_> {
+    /// The work still has the rows that its name gave it.
+    fn add_team(&mut self, work: &Work, team: &Team, listed: &[Row]) {
+        let upload = &work.handed_in.name;
+        self.unmatched.extend(team.strangers.iter().map(|person| format!("{upload} by {person}")));
+        let mut loose: Vec<&Row> = team.loose_members.iter().map(|it| &listed[*it]).collect();
+        if team.members.is_empty() && team.strangers.is_empty() {
+            // An earlier upload of the same name may have gone to a listed student.
+            loose
+                .extend(listed.iter().filter(|it| work.rows.iter().any(|row| row.name == it.name)));
+            self.unmatched.extend(loose.is_empty().then(|| upload.clone()));
+        }
+        let students = loose.into_iter().filter_map(|row| row.student.as_ref());
+        self.loose.extend(students.map(|student| format!("{upload} goes to {student}")));
+    }
+
+    fn notices(self) -> impl Iterator<Item = String> {
+        let unmatched = notice_of_list("these uploads belong to no listed student", self.unmatched);
+        let advice = "To assign one, rename it to its student's id, or correct the roster";
+        let unmatched = unmatched.map(|notice| format!("{notice}. {advice}"));
+        let loose = notice_of_list("these names do not match exactly, so check them", self.loose);
+        let loose = loose.map(|notice| format!("{notice}. {WRONG_MATCH_ADVICE}"));
+        let lateness = self.unknown_statuses.first().map(|status| {
+            format!(
+                "the lateness of {} of the uploads is unknown, because the kit does not understand \
+                 a status such as {status:?}. Download the worksheet in English, and grade again",
+                self.unknown_statuses.len()
+            )
+        });
+        [unmatched, loose, lateness].into_iter().flatten()
+    }
 }
 
 /// Refuses Moodle's worksheet of another assignment, which would get this one's points.
@@ -63,8 +112,7 @@ fn check_worksheet(works: &[Work], saved_rows: &SavedRows) -> Result<(), String>
     let uploads = works.iter().map(|work| work.handed_in.exported_name());
     let mut uploads: Vec<&str> = uploads.chain(saved_rows.uploads().map(String::as_str)).collect();
     uploads.retain(|name| ExportedName::parse(name).map(|it| it.service) == worksheet.service);
-    let is_listed = |name: &&str| worksheet.owners_of(name).is_ok_and(|all| !all.is_empty());
-    match uploads.first().filter(|_| !uploads.iter().any(is_listed)) {
+    match uploads.first().filter(|_| !uploads.iter().any(|name| worksheet.lists(name))) {
         None => Ok(()),
         Some(name) => Err(format!(
             "the roster lists none of the uploads, such as {name}: use this assignment's worksheet"
@@ -90,19 +138,30 @@ fn continued_row<'w>(
 #[derive(Default)]
 struct Team {
     members: Vec<usize>,
+    /// The members whose match the staff must check.
+    loose_members: Vec<usize>,
     /// The submitters whom the roster lacks.
     strangers: Vec<Person>,
+}
+
+impl Team {
+    fn add(&mut self, found: Match) {
+        if found.is_loose {
+            self.loose_members.extend(&found.students);
+        }
+        self.members.extend(found.students);
+    }
 }
 
 impl Matcher<'_> {
     fn team_of(&mut self, work: &Work) -> Team {
         let team = self.find_team(work).unwrap_or_else(|why| {
-            let advice = "put only the right id into its name, or correct the roster";
+            let advice = advice_for_ambiguous(&work.handed_in, self.roster);
             self.ambiguous.push(format!("{} {why}: {advice}", work.handed_in.name));
             Team::default()
         });
         if team.members.is_empty() {
-            self.taken.extend(work.rows.iter().map(|row| row.name.to_lowercase()));
+            self.taken.extend(work.rows.iter().map(|row| lowercase(&row.name)));
         }
         team
     }
@@ -110,22 +169,20 @@ impl Matcher<'_> {
     fn find_team(&self, Work { handed_in, .. }: &Work) -> Result<Team, String> {
         let mut team = Team::default();
         for person in &handed_in.team {
-            match self.people.find(&Clue::of_person(person))? {
-                Some(member) => team.members.push(member),
-                None => team.strangers.push(person.clone()),
+            let found = self.people.find(&Clue::of_submitter(person))?;
+            if found.is_nobody() {
+                team.strangers.push(person.clone());
             }
+            team.add(found);
         }
         if let Some(roster) = self.roster.filter(|_| handed_in.team.is_empty()) {
-            team.members = roster.owners_of(handed_in.exported_name())?;
-            if team.members.is_empty() && handed_in.only_resembles_canvas() {
-                team.members.extend(self.people.find(&Clue::of_name(&handed_in.name))?);
-            }
+            team.add(owners_of(handed_in, roster)?);
         }
         Ok(team)
     }
 
     fn row_of_stranger(&mut self, person: Person, saved: &[Grade]) -> Row {
-        match saved.iter().find(|grade| grade.student.as_ref() == Some(&person)) {
+        match saved.iter().find(|grade| grade.student.as_ref().is_some_and(|it| it.is(&person))) {
             Some(grade) => Row::of(grade),
             None => Row { name: self.free_name(&person), student: Some(person) },
         }
@@ -135,6 +192,33 @@ impl Matcher<'_> {
         let name = person.folder_name();
         let numbered = (2..).map(|number| format!("{name}-{number}"));
         let mut names = [name.clone()].into_iter().chain(numbered);
-        names.find(|name| self.taken.insert(name.to_lowercase())).expect("a number is free")
+        names.find(|name| self.taken.insert(lowercase(name))).expect("a number is free")
+    }
+}
+
+/// A name such as `cs_425_1001_raft` can be read as Canvas's or as one that a person chose. If the
+/// two readings find different students, neither counts.
+fn owners_of(handed_in: &Student, roster: &Roster) -> Result<Match, String> {
+    let as_exported = roster.owners_of(handed_in.exported_name())?;
+    if !handed_in.only_resembles_canvas() {
+        return Ok(as_exported);
+    }
+    let as_chosen = roster.people.find(&Clue::of_name(&handed_in.name))?;
+    if as_exported.is_nobody() || as_exported.students == as_chosen.students {
+        return Ok(as_chosen);
+    }
+    if as_chosen.is_nobody() {
+        return Ok(as_exported);
+    }
+    Err(format!("fits {}", roster.people.list([as_exported.students, as_chosen.students].concat())))
+}
+
+fn advice_for_ambiguous(handed_in: &Student, roster: Option<&Roster>) -> String {
+    if !handed_in.team.is_empty() {
+        format!("enter the student's id as `:sid:` in {METADATA_FILE}")
+    } else if roster.is_some_and(|roster| roster.is_of_group(handed_in.exported_name())) {
+        String::from("spell the group's name in the upload's name exactly as the worksheet does")
+    } else {
+        String::from("rename the upload to its student's id")
     }
 }

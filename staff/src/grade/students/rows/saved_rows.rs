@@ -1,7 +1,11 @@
 //! Finds the saved grade of each student of a list.
 
+use super::WRONG_MATCH_ADVICE;
+use crate::grade::names::are_identical;
+use crate::grade::notice_of_list;
 use crate::grade::results::sheet::Grade;
-use crate::grade::students::people::{Clue, People, Person};
+use crate::grade::students::clue::Clue;
+use crate::grade::students::people::{Match, People, Person};
 use crate::grade::students::roster::Roster;
 use crate::grade::uploads::upload_names::{ExportedName, Service};
 use course::Part;
@@ -25,19 +29,33 @@ impl SavedRows<'_> {
     ) -> Result<BTreeMap<usize, String>, String> {
         let mut by_owner: BTreeMap<usize, Vec<&Grade>> = BTreeMap::new();
         let mut others = Vec::new();
+        let mut loose = Vec::new();
         for grade in self.grades {
-            match (self.owner_of(grade), continued.get(grade.name.as_str())) {
-                (Ok(Some(owner)), _) | (_, Some(&owner)) => {
-                    by_owner.entry(owner).or_default().push(grade)
+            let name = &grade.name;
+            let continued = continued.get(name.as_str()).copied();
+            let found = match (self.owner_of(grade), continued) {
+                (Ok(found), _) if !found.is_nobody() => found,
+                (_, Some(_)) if grade.student.is_some() => Match::loose(continued),
+                (_, Some(_)) => Match::certain(continued),
+                (found, None) => {
+                    let why = found.err().map(|why| format!(", which {why}"));
+                    others.push(format!("{name}{}", why.unwrap_or_default()));
+                    continue;
                 }
-                (Ok(None), None) => others.push(grade.name.clone()),
-                (Err(why), None) => others.push(format!("{}, which {why}", grade.name)),
+            };
+            let owner = found.students[0];
+            if found.is_loose {
+                loose.push(format!("{name} goes to {}", self.people.all[owner]));
             }
+            by_owner.entry(owner).or_default().push(grade);
         }
-        if self.roster.is_some() && !others.is_empty() {
-            notices
-                .push(format!("these saved rows are not in the gradebook: {}", others.join("; ")));
+        if self.roster.is_some() {
+            let what =
+                "these saved grades belong to no listed student, so the gradebook lacks them";
+            notices.extend(notice_of_list(what, others));
         }
+        let loose = notice_of_list("these saved grades do not match exactly, so check them", loose);
+        notices.extend(loose.map(|notice| format!("{notice}. {WRONG_MATCH_ADVICE}")));
         let choose = |(owner, grades)| Ok((owner, self.choose(owner, grades, notices)?));
         by_owner.into_iter().map(choose).collect()
     }
@@ -55,9 +73,12 @@ impl SavedRows<'_> {
             let person = &self.people.all[owner];
             let both = format!("the saved rows {name} and {} both fit {person}", other.name);
             if self.has_these_parts(other) {
-                return Err(format!("{both}, and have these parts: move one folder out of OUT"));
+                return Err(format!(
+                    "{both}, and both have points for this command's parts: move the folder of \
+                     the one that should not count out of OUT"
+                ));
             }
-            notices.push(format!("{both}; this command uses the first"));
+            notices.push(format!("{both}, and this command uses the first"));
         }
         Ok(name.clone())
     }
@@ -66,53 +87,58 @@ impl SavedRows<'_> {
         self.parts.iter().any(|part| grade.part(&part.name).is_some())
     }
 
-    fn owner_of(&self, grade: &Grade) -> Result<Option<usize>, String> {
+    fn owner_of(&self, grade: &Grade) -> Result<Match, String> {
         let Some(student) = &grade.student else { return self.owner_by_name(grade) };
         let found = self.people.find(&Clue::of_person(student));
         // Canvas's number outlasts a change of name. Moodle's only tells namesakes apart.
         let is_canvas = self.roster.is_some_and(|it| it.service == Some(Service::Canvas));
         match found {
-            Ok(None) if is_canvas => Ok(self.owner_by_upload(grade, student)),
-            Ok(owner) => Ok(owner),
-            Err(why) => self.owner_by_upload(grade, student).map(Some).ok_or(why),
+            Ok(found) if is_canvas && (found.is_nobody() || found.is_loose) => {
+                Ok(self.owner_by_upload(grade, student).unwrap_or(found))
+            }
+            Ok(found) => Ok(found),
+            Err(why) => self.owner_by_upload(grade, student).ok_or(why),
         }
     }
 
     /// Reads the student's number or group in an upload from the roster's own service.
-    fn owner_by_upload(&self, grade: &Grade, student: &Person) -> Option<usize> {
+    fn owner_by_upload(&self, grade: &Grade, student: &Person) -> Option<Match> {
         let roster = self.roster?;
         grade.upload_names().find_map(|name| {
             ExportedName::parse(name).filter(|it| Some(it.service) == roster.service)?;
             let mut owners = roster.owners_of(name).ok()?;
             if roster.is_of_group(name) {
-                owners.retain(|member| self.people.all[*member].name == student.name);
+                let is_named =
+                    |it: &usize| are_identical(&self.people.all[*it].name, &student.name);
+                owners.students.retain(is_named);
             }
-            owners.pop().filter(|_| owners.is_empty())
+            (owners.students.len() == 1).then_some(owners)
         })
     }
 
     /// A damaged grade no longer names its student, but its folder may.
     fn owner_by_folder(&self, grade: &Grade) -> Option<usize> {
-        let is_named = |student: &usize| self.people.all[*student].folder_name() == grade.name;
+        let is_named =
+            |student: &usize| are_identical(&self.people.all[*student].folder_name(), &grade.name);
         let mut named = (0..self.people.all.len()).filter(is_named);
         named.next().filter(|_| named.next().is_none())
     }
 
-    fn owner_by_name(&self, grade: &Grade) -> Result<Option<usize>, String> {
+    fn owner_by_name(&self, grade: &Grade) -> Result<Match, String> {
         if grade.is_unreadable()
             && let Some(owner) = self.owner_by_folder(grade)
         {
-            return Ok(Some(owner));
+            return Ok(Match::certain([owner]));
         }
-        let Some(roster) = self.roster else { return Ok(None) };
+        let Some(roster) = self.roster else { return Ok(Match::default()) };
         if roster.is_of_group(&grade.name) {
             let advice = "grade its upload with the roster, and then remove this row's folder";
-            return Err(format!("is a group's ({advice})"));
+            return Err(format!("is named after a group ({advice})"));
         }
-        let owner = roster.owners_of(&grade.name)?.first().copied();
+        let owner = roster.owners_of(&grade.name)?;
         match ExportedName::parse(&grade.name).filter(|it| it.service == Service::Moodle) {
             // The participant had another number in that assignment.
-            Some(exported) if owner.is_none() && !self.has_these_parts(grade) => {
+            Some(exported) if owner.is_nobody() && !self.has_these_parts(grade) => {
                 self.people.find(&Clue::of_export(&exported))
             }
             _ => Ok(owner),

@@ -1,0 +1,171 @@
+//! Compares what the roster had, what the saved grades say, and what goes into the gradebook.
+//! Nothing reaches the gradebook except through this comparison.
+
+mod notices;
+
+use crate::grade::results::exports::{Exports, Points, Settings, points_of};
+use crate::grade::results::formats::format_points;
+use crate::grade::results::gradebook::{Column, GRADEBOOK_FILE, Gradebook};
+use crate::grade::results::sheet::{Grade, NO_UPLOAD};
+use crate::grade::results::tables::Tables;
+use crate::grade::spreadsheet::number;
+use course::Part;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Canvas's mark for a student who is excused from an assignment.
+const EXCUSED: &str = "EX";
+
+/// A student is a position in the roster.
+#[derive(Default)]
+pub struct Comparison<'c> {
+    /// The cells that get points.
+    pub filled: Vec<FilledCell<'c>>,
+    /// Why a student's cells stay as they are, and for which parts.
+    kept: BTreeMap<(Kept, usize), Vec<&'c str>>,
+    /// The students whose saved points came from an upload that the roster gives to others.
+    misassigned: BTreeSet<(usize, &'c str)>,
+    /// If any points were earned under another maximum, no gradebook is written.
+    other_maximums: Vec<OtherMaximum<'c>>,
+    /// The parts whose points have changed, although this command does not export them.
+    outdated: Vec<Outdated<'c>>,
+}
+
+pub struct FilledCell<'c> {
+    pub student: usize,
+    pub column: usize,
+    /// What the roster had.
+    before: &'c str,
+    pub points: String,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+enum Kept {
+    NoUpload,
+    /// Has the reason why the points are not known.
+    Unknown(String),
+    Excused,
+}
+
+struct OtherMaximum<'c> {
+    part: &'c Part,
+    row: &'c str,
+    possible: f64,
+}
+
+struct Outdated<'c> {
+    part: &'c str,
+    rows: Vec<String>,
+    /// `None` if no export of this part is on record.
+    settings: Option<&'c Settings>,
+}
+
+/// `before` has the grades as this command found them. `after` has them as they are now, with one
+/// for each listed student.
+pub fn compare<'c>(
+    tables: &'c Tables,
+    exports: &'c Exports,
+    before: &[Grade],
+    after: &'c [Grade],
+) -> Comparison<'c> {
+    let mut comparison = Comparison::default();
+    if let Some(gradebook) = &tables.gradebook {
+        for (student, grade) in tables.listed_grades(after).into_iter().enumerate() {
+            for column in &gradebook.columns {
+                comparison.add_cell(gradebook, student, grade, column);
+            }
+            for part in tables.parts {
+                comparison.check_maximum(grade, part, tables.rules.points_for(part));
+                comparison.check_upload(gradebook, student, grade, part);
+            }
+        }
+    }
+    let uses_gradebooks = tables.gradebook.is_some() || tables.out.join(GRADEBOOK_FILE).exists();
+    for Part { name, .. } in tables.course.parts.iter().filter(|it| !tables.exports(it)) {
+        let export = exports.parts.get(name);
+        let now = points_of(name, after);
+        let rows = match export {
+            Some(export) => changed_rows(&export.points, &now),
+            None if uses_gradebooks => changed_rows(&points_of(name, before), &now),
+            None => Vec::new(),
+        };
+        if !rows.is_empty() {
+            let settings = export.map(|export| &export.settings);
+            comparison.outdated.push(Outdated { part: name, rows, settings });
+        }
+    }
+    comparison
+}
+
+fn changed_rows(before: &Points, now: &Points) -> Vec<String> {
+    let rows = BTreeSet::from_iter(before.keys().chain(now.keys()));
+    rows.into_iter().filter(|row| before.get(*row) != now.get(*row)).cloned().collect()
+}
+
+impl<'c> Comparison<'c> {
+    fn add_cell(
+        &mut self,
+        gradebook: &'c Gradebook,
+        student: usize,
+        grade: &Grade,
+        column: &'c Column,
+    ) {
+        let before = gradebook.cell(student, column.position);
+        let mut sum = Some(0.0);
+        for part in &column.parts {
+            let is_excused = before.eq_ignore_ascii_case(EXCUSED);
+            match if is_excused { Err(Kept::Excused) } else { points(grade, part) } {
+                Ok(points) => sum = sum.map(|sum| sum + points),
+                Err(why) => {
+                    sum = None;
+                    self.kept.entry((why, student)).or_default().push(&part.name);
+                }
+            }
+        }
+        if let Some(sum) = sum {
+            let points = format_points(sum);
+            self.filled.push(FilledCell { student, column: column.position, before, points });
+        }
+    }
+
+    /// Points that the staff gave without an upload were not earned under any maximum.
+    fn check_maximum(&mut self, grade: &'c Grade, part: &'c Part, maximum: f64) {
+        let Some(saved) = grade.part(&part.name) else { return };
+        let is_earned = saved.score.is_some() && saved.reason.as_deref() != Some(NO_UPLOAD);
+        if is_earned && format_points(saved.possible) != format_points(maximum) {
+            let possible = saved.possible;
+            self.other_maximums.push(OtherMaximum { part, row: &grade.name, possible });
+        }
+    }
+
+    /// An earlier command may have matched an upload wrongly. A correction settles the question.
+    fn check_upload(
+        &mut self,
+        gradebook: &Gradebook,
+        student: usize,
+        grade: &'c Grade,
+        part: &Part,
+    ) {
+        let saved = grade.part(&part.name).filter(|saved| saved.corrected.is_none());
+        let Some(upload) = saved.and_then(|it| it.upload.as_ref()?.names.first()) else { return };
+        let owners = gradebook.roster.owners_of(upload).unwrap_or_default();
+        if !owners.is_nobody() && !owners.is_loose && !owners.students.contains(&student) {
+            self.misassigned.insert((student, upload));
+        }
+    }
+}
+
+fn points(grade: &Grade, part: &Part) -> Result<f64, Kept> {
+    let unknown = |reason: &Option<String>| Kept::Unknown(reason.clone().unwrap_or_default());
+    match grade.part(&part.name) {
+        Some(saved) => saved.score.ok_or_else(|| unknown(&saved.reason)),
+        None if grade.is_unreadable() => Err(unknown(&grade.reason)),
+        None => Err(Kept::NoUpload),
+    }
+}
+
+impl FilledCell<'_> {
+    /// Whether the cell had another number, or a text such as `A-`. Moodle shows none as a dash.
+    fn replaces_a_grade(&self) -> bool {
+        !["", "-"].contains(&self.before) && number(self.before) != number(&self.points)
+    }
+}

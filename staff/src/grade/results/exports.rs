@@ -1,0 +1,68 @@
+//! Remembers which points of each part went into a gradebook, and with which command. A later
+//! command can then tell that a gradebook is outdated.
+
+use crate::grade::results::formats::format_points;
+use crate::grade::results::sheet::Grade;
+use course::DEFAULT_EDITION;
+use handout::files::replace_file;
+use labos::shell::quoted;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+
+const FILE: &str = ".exported.json";
+const FORMAT_VERSION: u32 = 1;
+
+/// The points of one part as a gradebook shows them, by the name of the row.
+pub type Points = BTreeMap<String, String>;
+
+/// The settings of `make grade` that write a gradebook again, as names and values.
+pub type Settings = Vec<(String, String)>;
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct Exports {
+    version: u32,
+    /// The last export of each part.
+    pub parts: BTreeMap<String, Export>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Export {
+    pub settings: Settings,
+    pub points: Points,
+}
+
+impl Exports {
+    /// Without a readable record, a command can only compare the points before and after itself.
+    pub fn load(out: &Path) -> Exports {
+        let bytes = fs::read(out.join(FILE)).unwrap_or_default();
+        let exports: Option<Exports> = serde_json::from_slice(&bytes).ok();
+        exports.filter(|it| it.version == FORMAT_VERSION).unwrap_or_default()
+    }
+
+    pub fn save(mut self, out: &Path) -> Result<(), String> {
+        self.version = FORMAT_VERSION;
+        let text = serde_json::to_string(&self).map_err(|error| error.to_string())?;
+        replace_file(&out.join(FILE), text)
+    }
+}
+
+pub fn points_of(part: &str, grades: &[Grade]) -> Points {
+    let points =
+        |grade: &Grade| Some((grade.name.clone(), format_points(grade.part(part)?.score?)));
+    grades.iter().filter_map(points).collect()
+}
+
+/// Returns the command that writes a gradebook with these settings, and tests nobody.
+pub fn command(settings: &Settings, out: &Path) -> String {
+    let mut command = format!("make grade OUT={}", quoted(&out.to_string_lossy()));
+    for (name, value) in settings {
+        command += &format!(" {name}={}", quoted(value));
+    }
+    let edition = course::edition().name();
+    if edition != DEFAULT_EDITION {
+        command += &format!(" EDITION={edition}");
+    }
+    command
+}

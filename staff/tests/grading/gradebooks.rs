@@ -1,0 +1,103 @@
+//! The gradebook changes no grade, and misses no change, without a notice.
+
+use crate::{Office, expect_exit, notices};
+
+const ROSTER: &str = "\
+Student,ID,Section,Notes,Lab 2A (70),Lab 2B (71)
+    Points Possible,,,,100.00,100.00
+A,11,S,- see appeal,85.00,
+B,12,S,=1+1,100.00,
+";
+
+const CORRECTION: &str = "student,part,points,reason\n11,2A,80,appeal\n";
+
+fn office() -> Office {
+    let office = Office::with(&[("c/a_11_501_raft.zip", ""), ("c/b_12_502_raft.zip", "")]);
+    office.write("r.csv", ROSTER);
+    office
+}
+
+#[test]
+fn a_changed_cell_is_listed_and_all_others_come_back() {
+    let office = office();
+    let said = office.grade("--part=2A c --roster=r.csv", 0);
+    assert!(said.contains(r#"had: A (11) from 85.00 to 100 in "Lab 2A (70)". To keep"#), "{said}");
+    let expected = ROSTER.replace("85.00", "100").replace("1,100.00", "1,100");
+    assert_eq!(office.read("out/gradebook.csv"), expected);
+
+    office.write("r.csv", "id,name,sum,points\n11,A,=D2,A-\n12,B,=D3,-\n");
+    let said = office.grade("--part=2A --roster=r.csv", 0);
+    assert!(said.contains(r#"had: A (11) from A- to 100 in "points". To keep"#), "{said}");
+    assert!(office.read("out/gradebook.csv").ends_with("11,A,=D2,100\n12,B,=D3,100\n"));
+}
+
+#[test]
+fn each_cell_that_stays_has_its_reason() {
+    let office = Office::with(&[("c/1", ""), ("c/2", "COMPILER_KILLED"), ("c/3", "")]);
+    office.write("r.csv", "id,name,points\n1,A,\n2,B,7\n3,C,EX\n4,D,\n");
+    for (uploads, exit_code) in [("c ", 4), ("", 0)] {
+        let said = office.grade(&format!("--part=2A {uploads}--roster=r.csv"), exit_code);
+        for expected in [
+            "not known, so their cells stay as they are: B (2) (it could not be graded: ",
+            "are excused, so their cells stay as they are: C (3).",
+            "no upload, so their cells stay as they are: D (4).",
+        ] {
+            assert!(said.contains(expected), "{said}");
+        }
+        assert!(office.read("out/gradebook.csv").ends_with("1,A,100\n2,B,7\n3,C,EX\n4,D,\n"));
+    }
+}
+
+#[test]
+fn an_outdated_gradebook_is_named_until_its_command_is_repeated() {
+    let office = office();
+    office.grade("--part=2A c --roster=r.csv", 0);
+    office.write("out/corrections.csv", CORRECTION);
+    let expected = "gradebook.csv: 2A for A_11. Download the roster again, run \
+                    `make grade OUT=out PARTS=2A ROSTER=r.csv`";
+    for command in ["--part=2B c --roster=r.csv", "--part=2B", "--part=2A"] {
+        let said = office.grade(command, 0);
+        assert!(said.contains(expected), "{said}");
+    }
+    let said = office.grade("--part=2A --roster=r.csv", 0);
+    assert!(!said.contains("have changed"), "{said}");
+    assert!(office.read("out/gradebook.csv").contains("appeal,80,"));
+
+    office.write("c/b_12_502_raft.zip/raft/src/lib.rs", "rejoin_2b=fail");
+    assert!(office.grade("--part=2B c", 0).contains("gradebook.csv: 2B for B_12. "));
+}
+
+/// Earlier releases kept no record of their gradebooks.
+#[test]
+fn a_change_is_noticed_without_a_record_of_the_export() {
+    let office = office();
+    assert_eq!(notices(&office.grade("--part=2A c", 0)), [""; 0]);
+    office.write("out/gradebook.csv", ROSTER);
+    office.write("out/corrections.csv", CORRECTION);
+    let said = office.grade("--part=2A", 0);
+    assert!(said.contains("2A for a_11. Repeat your `make grade` for 2A with"), "{said}");
+}
+
+#[test]
+fn points_under_another_maximum_are_not_exported() {
+    let office = office();
+    office.grade("--part=2A c --roster=r.csv", 0);
+    let earlier = office.read("out/gradebook.csv");
+    office.write("fifty.toml", "parts = '2A'\nruns = 1\n[part.2A]\npoints = 50");
+    let said = office.grade("--rules=fifty.toml --roster=r.csv", 64);
+    assert!(said.contains("worth 50 points, but was graded out of 100 for A_11, B_12."), "{said}");
+    assert!(!office.at("out/gradebook.csv").exists());
+    assert_eq!(office.read("out/gradebook.csv.~1~"), earlier);
+
+    let said = office.grade("--rules=fifty.toml c --student=11 --roster=r.csv", 64);
+    assert!(said.contains("out of 100 for B_12."), "{said}");
+    office.grade("--rules=fifty.toml c --roster=r.csv", 0);
+    assert!(office.read("out/gradebook.csv").ends_with("=1+1,50,\n"));
+}
+
+#[test]
+fn the_folder_of_the_grades_may_begin_with_a_tilde() {
+    let office = office();
+    expect_exit(&mut office.command("--part=2A c --out=~/grades"), 0);
+    assert!(office.at("grades/grades.csv").exists() && !office.at("~").exists());
+}
