@@ -14,8 +14,8 @@ use std::path::Path;
 /// No submission has a hidden name.
 const FOLDER: &str = ".sources";
 
-const ADVICE: &str = "copied code does not change the points, and the feedback does not mention it. \
-                      If your handout included that code, add the handout's THROUGH to make grade";
+const ADVICE: &str = "copied code does not change the points, and the feedback does not mention \
+                      it. If your handout included that code, add its THROUGH to make grade";
 
 /// Exports the crates that these parts use, and returns the notices about them.
 pub fn prepare(
