@@ -102,8 +102,10 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
     let gradebook =
         roster.as_ref().map(|it| Gradebook::new(it, &parts, arguments.column.as_deref()));
     let gradebook = gradebook.transpose().map_err(Problem::Usage)?;
-    let is_listed = |upload: &str| roster.as_ref().is_some_and(|roster| roster.lists(upload));
-    let class = class::read(&arguments.paths, &is_listed).map_err(Problem::Usage)?;
+    let is_export_of_one = |folder: &str, entry: &str| {
+        roster.as_ref().is_some_and(|roster| roster.is_export_of_one(folder, entry))
+    };
+    let class = class::read(&arguments.paths, &is_export_of_one).map_err(Problem::Usage)?;
 
     let out = output_folder(arguments.out.as_deref());
     let of_folder = check_output_folder(&out, &target_directory()).map_err(Problem::Usage)?;

@@ -7,6 +7,7 @@ Student,ID,Section,Notes,Lab 2A (70),Lab 2B (71)
     Points Possible,,,,100.00,100.00
 A,11,S,- see appeal,85.00,
 B,12,S,=1+1,100.00,
+\"Student, Test\",13,S,,,
 ";
 
 const CORRECTION: &str = "student,part,points,reason\n11,2A,80,appeal\n";
@@ -22,6 +23,7 @@ fn a_changed_cell_is_listed_and_all_others_come_back() {
     let office = office();
     let said = office.grade("--part=2A c --roster=r.csv", 0);
     assert!(said.contains(r#"had: A (11) from 85.00 to 100 in "Lab 2A (70)". To keep"#), "{said}");
+    assert_eq!(notices(&said).len(), 1, "{said}");
     let expected = ROSTER.replace("85.00", "100").replace("1,100.00", "1,100");
     assert_eq!(office.read("out/gradebook.csv"), expected);
 
@@ -53,11 +55,11 @@ fn an_outdated_gradebook_is_named_until_its_command_is_repeated() {
     let office = office();
     office.grade("--part=2A c --roster=r.csv", 0);
     office.write("out/corrections.csv", CORRECTION);
-    let expected = "gradebook.csv: 2A for A_11. Download the roster again, run \
-                    `make grade OUT=out PARTS=2A ROSTER=r.csv`";
-    for command in ["--part=2B c --roster=r.csv", "--part=2B", "--part=2A"] {
+    for command in ["--part=2B c --roster=r.csv", "--part=2A"] {
         let said = office.grade(command, 0);
-        assert!(said.contains(expected), "{said}");
+        assert!(said.contains("are not in gradebook.csv: 2A for A_11. "), "{said}");
+        assert!(said.contains("run `make grade OUT=out PARTS=2A ROSTER=r.csv`"), "{said}");
+        assert_eq!(said.contains("Import this command's file"), command.contains("roster"));
     }
     let said = office.grade("--part=2A --roster=r.csv", 0);
     assert!(!said.contains("have changed"), "{said}");
@@ -81,6 +83,7 @@ fn a_change_is_noticed_without_a_record_of_the_export() {
 #[test]
 fn points_under_another_maximum_are_not_exported() {
     let office = office();
+    office.write("out/corrections.csv", &CORRECTION.replace("80", "45"));
     office.grade("--part=2A c --roster=r.csv", 0);
     let earlier = office.read("out/gradebook.csv");
     office.write("fifty.toml", "parts = '2A'\nruns = 1\n[part.2A]\npoints = 50");
@@ -91,8 +94,9 @@ fn points_under_another_maximum_are_not_exported() {
 
     let said = office.grade("--rules=fifty.toml c --student=11 --roster=r.csv", 64);
     assert!(said.contains("out of 100 for B_12."), "{said}");
+    assert!(said.contains("for A_11 was made when the part had another maximum"), "{said}");
     office.grade("--rules=fifty.toml c --roster=r.csv", 0);
-    assert!(office.read("out/gradebook.csv").ends_with("=1+1,50,\n"));
+    assert!(office.read("out/gradebook.csv").contains("=1+1,50,\n"));
 }
 
 #[test]

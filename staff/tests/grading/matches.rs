@@ -34,11 +34,28 @@ fn saved_points_from_the_upload_of_another_group_are_named() {
     office.grade(&format!("--part=2A {upload} --roster=r.csv"), 0);
     office.write("r.csv", &[HEADINGS, GROUPS].concat());
     let said = office.grade(&format!("--part=2A {upload} --roster=r.csv"), 0);
-    assert!(said.contains(&format!("somebody else: B (b@example.edu) from {upload}.")), "{said}");
+    assert!(said.contains(&format!("assign to them: B (b@example.edu) from {upload}.")), "{said}");
 
     office.write("out/corrections.csv", "student,part,points,reason\nB,2A,0,wrong match");
     let said = office.grade("--part=2A --roster=r.csv", 0);
-    assert!(!said.contains("somebody else"), "{said}");
+    assert!(!said.contains("assign to them"), "{said}");
+}
+
+#[test]
+fn a_namesake_of_a_student_who_has_left_and_a_reversed_name_are_named() {
+    let upload = "Wei-Li_7_assignsubmission_file";
+    let other = "Bo_9_assignsubmission_file";
+    let office = Office::with(&[(upload, ""), (other, "")]);
+    let worksheet = "Identifier,Name,Grade\nParticipant 8,Wei Li,\nParticipant 9,Bo,\n";
+    office.write("r.csv", &format!("{worksheet}Participant 7,Wei Li,"));
+    office.grade(&format!("--part=2A {upload} {other} --roster=r.csv"), 0);
+    office.write("r.csv", worksheet);
+    let said = office.grade("--part=2A --roster=r.csv", 0);
+    assert!(said.contains(&format!("assign to them: Wei Li from {upload}.")), "{said}");
+
+    office.write("out/corrections.csv", "student,part,points,reason\nLi Wei,2A,0,left");
+    let said = office.grade("--part=2A", 0);
+    assert!(said.contains("check them: Li Wei goes to Wei-Li"), "{said}");
 }
 
 #[test]

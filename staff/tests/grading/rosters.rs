@@ -38,7 +38,7 @@ fn canvas_gets_its_gradebook_back() {
 
     let said = office.grade("--part=2A c --roster=r.csv --column=Elections", 0);
     assert!(said.contains("no listed student: amesal_99_503_raft."), "{said}");
-    assert!(said.contains("stay as they are: Ames, Al (13)."), "{said}");
+    assert!(said.contains("stay as they are: Ames, Al (13), who keeps 7.00."), "{said}");
     let expected = CANVAS.replace("al,A,,", "al,A,100,");
     assert_eq!(office.read("out/gradebook.csv"), expected);
     assert_eq!(office.column("name"), ["Ames-Al_11", "Ames-Al_13", "Bo_12", "amesal_99"]);

@@ -20,9 +20,9 @@ const EXCUSED: &str = "EX";
 pub struct Comparison<'c> {
     /// The cells that get points.
     pub filled: Vec<FilledCell<'c>>,
-    /// Why a student's cells stay as they are, and for which parts.
-    kept: BTreeMap<(Kept, usize), Vec<&'c str>>,
-    /// The students whose saved points came from an upload that the roster gives to others.
+    /// Why a student's cells stay as they are, and which cells these are.
+    kept: BTreeMap<(Kept, usize), KeptCells<'c>>,
+    /// The students whose saved points came from an upload that the roster does not give them.
     misassigned: BTreeSet<(usize, &'c str)>,
     /// If any points were earned under another maximum, no gradebook is written.
     other_maximums: Vec<OtherMaximum<'c>>,
@@ -46,6 +46,13 @@ enum Kept {
     Excused,
 }
 
+#[derive(Default)]
+struct KeptCells<'c> {
+    parts: Vec<&'c str>,
+    /// The grades that the roster has in these cells, by column.
+    grades: BTreeMap<usize, &'c str>,
+}
+
 struct OtherMaximum<'c> {
     part: &'c Part,
     row: &'c str,
@@ -55,7 +62,7 @@ struct OtherMaximum<'c> {
 struct Outdated<'c> {
     part: &'c str,
     rows: Vec<String>,
-    /// `None` if no export of this part is on record.
+    /// `None` if no export of this part is on record, or if its policy no longer fits.
     settings: Option<&'c Settings>,
 }
 
@@ -83,17 +90,25 @@ pub fn compare<'c>(
     for Part { name, .. } in tables.course.parts.iter().filter(|it| !tables.exports(it)) {
         let export = exports.parts.get(name);
         let now = points_of(name, after);
-        let rows = match export {
+        let mut rows = match export {
             Some(export) => changed_rows(&export.points, &now),
             None if uses_gradebooks => changed_rows(&points_of(name, before), &now),
             None => Vec::new(),
         };
+        // The staff delete the folder of a row that belongs to nobody.
+        rows.retain(|row| after.iter().any(|grade| grade.name == *row));
         if !rows.is_empty() {
+            let export = export.filter(|export| has_maximum(name, export.maximum, after));
             let settings = export.map(|export| &export.settings);
             comparison.outdated.push(Outdated { part: name, rows, settings });
         }
     }
     comparison
+}
+
+fn has_maximum(part: &str, maximum: f64, grades: &[Grade]) -> bool {
+    let mut saved = grades.iter().filter_map(|grade| grade.part(part));
+    saved.all(|saved| format_points(saved.possible) == format_points(maximum))
 }
 
 fn changed_rows(before: &Points, now: &Points) -> Vec<String> {
@@ -117,7 +132,11 @@ impl<'c> Comparison<'c> {
                 Ok(points) => sum = sum.map(|sum| sum + points),
                 Err(why) => {
                     sum = None;
-                    self.kept.entry((why, student)).or_default().push(&part.name);
+                    let cells = self.kept.entry((why, student)).or_default();
+                    cells.parts.push(&part.name);
+                    if is_grade(before) && !is_excused {
+                        cells.grades.insert(column.position, before);
+                    }
                 }
             }
         }
@@ -147,8 +166,12 @@ impl<'c> Comparison<'c> {
     ) {
         let saved = grade.part(&part.name).filter(|saved| saved.corrected.is_none());
         let Some(upload) = saved.and_then(|it| it.upload.as_ref()?.names.first()) else { return };
-        let owners = gradebook.roster.owners_of(upload).unwrap_or_default();
-        if !owners.is_nobody() && !owners.is_loose && !owners.students.contains(&student) {
+        let roster = gradebook.roster;
+        let Ok(owners) = roster.owners_of(upload) else { return };
+        // A worksheet may lack ids, so the row of a student who has left may fit a namesake.
+        let is_certain =
+            roster.is_worksheet_for(upload) || !(owners.is_nobody() || owners.is_loose);
+        if is_certain && !owners.students.contains(&student) {
             self.misassigned.insert((student, upload));
         }
     }
@@ -164,8 +187,13 @@ fn points(grade: &Grade, part: &Part) -> Result<f64, Kept> {
 }
 
 impl FilledCell<'_> {
-    /// Whether the cell had another number, or a text such as `A-`. Moodle shows none as a dash.
+    /// Whether the cell had another number, or a text such as `A-`.
     fn replaces_a_grade(&self) -> bool {
-        !["", "-"].contains(&self.before) && number(self.before) != number(&self.points)
+        is_grade(self.before) && number(self.before) != number(&self.points)
     }
+}
+
+/// Moodle shows a missing grade as a dash.
+fn is_grade(cell: &str) -> bool {
+    !["", "-"].contains(&cell)
 }

@@ -1,6 +1,7 @@
 //! The staff's corrections of points. Grading reads their file, and never writes it. A reason may
 //! name another student, so it reaches only the table of the class.
 
+use crate::grade::notice_of_list;
 use crate::grade::results::sheet::{Corrected, Grade, PartGrade};
 use crate::grade::rules::our_name;
 use crate::grade::spreadsheet::{Table, cell, is_blank, number};
@@ -13,9 +14,13 @@ pub const CORRECTIONS_FILE: &str = "corrections.csv";
 
 const HEADINGS: [&str; 5] = ["student", "part", "points", "change", "reason"];
 
-/// The corrections by the name of the row, and then of the part.
 #[derive(Debug, Default)]
-pub struct Corrections(BTreeMap<String, BTreeMap<String, Correction>>);
+pub struct Corrections {
+    /// The corrections by the name of the row, and then of the part.
+    by_row: BTreeMap<String, BTreeMap<String, Correction>>,
+    /// Names the lines that have the words of a student's name in another order.
+    loose_matches: Vec<String>,
+}
 
 /// All lines about one part of one student.
 #[derive(Debug, Default)]
@@ -51,13 +56,16 @@ impl Corrections {
     fn add(&mut self, cells: [&str; 5], course: &Course, rows: &RowFinder) -> Result<(), String> {
         let [student, part, points, change, reason] = cells;
         let row = rows.find(student)?;
+        if !row.is_called(student) {
+            self.loose_matches.push(format!("{student} goes to {}", row.name));
+        }
         let [part] = course.parts_named(&our_name(part, course))[..] else {
             return Err(format!("{part:?} is not one part: name one as grades.csv does"));
         };
         if reason.is_empty() {
             return Err(String::from("the column `reason` is empty: say why the points change"));
         }
-        let of_row = self.0.entry(row.name.clone()).or_default();
+        let of_row = self.by_row.entry(row.name.clone()).or_default();
         let correction = of_row.entry(part.name.clone()).or_default();
         correction.reasons.push(reason.to_owned());
         match (number(points), number(change)) {
@@ -111,20 +119,24 @@ impl Corrections {
         Some(self.of(row, part)?.reasons.join("; "))
     }
 
-    /// Names the corrections that may be mistakes.
-    pub fn notices(&self, grades: &[Grade]) -> Vec<String> {
-        let mut notices = Vec::new();
-        for (row, parts) in &self.0 {
-            let grade = grades.iter().find(|grade| grade.name == *row);
+    /// Names the corrections that may be mistakes. `before` has the grades as this command found
+    /// them.
+    pub fn notices(&self, before: &[Grade], after: &[Grade]) -> Vec<String> {
+        let what = format!("these names in {CORRECTIONS_FILE} do not match exactly, so check them");
+        let mut notices = Vec::from_iter(notice_of_list(&what, self.loose_matches.clone()));
+        for (row, parts) in &self.by_row {
             for name in parts.keys() {
-                let effect =
-                    match grade.and_then(|it| it.part(name)).filter(|it| it.corrected.is_some()) {
-                        None => "has no effect, because the student has no points in that part",
-                        Some(part) if part.score > Some(part.possible) => {
-                            "gives more than the full points"
-                        }
-                        Some(_) => continue,
-                    };
+                let earlier = corrected_part(before, row, name);
+                let effect = match corrected_part(after, row, name) {
+                    None => "has no effect, because the student has no points in that part",
+                    Some(part) if part.score > Some(part.possible) => {
+                        "gives more than the full points"
+                    }
+                    Some(part) if earlier.is_some_and(|it| it.possible != part.possible) => {
+                        "was made when the part had another maximum, so check it"
+                    }
+                    Some(_) => continue,
+                };
                 notices.push(format!("the correction of {name} for {row} {effect}"));
             }
         }
@@ -132,6 +144,11 @@ impl Corrections {
     }
 
     fn of(&self, row: &str, part: &str) -> Option<&Correction> {
-        self.0.get(row)?.get(part)
+        self.by_row.get(row)?.get(part)
     }
+}
+
+fn corrected_part<'g>(grades: &'g [Grade], row: &str, part: &str) -> Option<&'g PartGrade> {
+    let grade = grades.iter().find(|grade| grade.name == row)?;
+    grade.part(part).filter(|part| part.corrected.is_some())
 }

@@ -30,6 +30,7 @@ pub struct Exports {
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Export {
     pub settings: Settings,
+    pub maximum: f64,
     pub points: Points,
 }
 

@@ -46,7 +46,7 @@ impl Tables<'_> {
     pub fn write(&self, before: &[Grade], graded: &[Grade]) -> Result<Written, String> {
         let mut written = Written::default();
         let grades = self.correct(graded, &mut written.copies)?;
-        written.notices = self.corrections.notices(&grades);
+        written.notices = self.corrections.notices(before, &grades);
         let mut files = OwnFiles::in_folder(self.out);
         let table = class_table::to_csv(self.course, &grades, self.corrections)?;
         files.write(TABLE_FILE, format!("{BYTE_ORDER_MARK}{table}"))?;
@@ -102,10 +102,13 @@ impl Tables<'_> {
     }
 
     fn record_export(&self, mut exports: Exports, grades: &[Grade]) -> Result<(), String> {
-        for Part { name, .. } in self.parts {
-            let export =
-                Export { settings: self.settings.clone(), points: points_of(name, grades) };
-            exports.parts.insert(name.clone(), export);
+        for part in self.parts {
+            let export = Export {
+                settings: self.settings.clone(),
+                maximum: self.rules.points_for(part),
+                points: points_of(&part.name, grades),
+            };
+            exports.parts.insert(part.name.clone(), export);
         }
         exports.save(self.out)
     }

@@ -3,6 +3,7 @@
 
 pub mod moodle;
 
+use crate::grade::names::are_equivalent;
 use crate::grade::spreadsheet::{Table, cell};
 use crate::grade::students::clue::Clue;
 use crate::grade::students::people::{Match, People, Person};
@@ -137,6 +138,20 @@ impl Roster {
         !self.owners_of(upload).is_ok_and(|owners| owners.is_nobody())
     }
 
+    /// Whether a folder or archive with only one entry is an export of that entry's student. A
+    /// student's own upload stays theirs, unless it matches loosely and a service named the entry.
+    pub fn is_export_of_one(&self, folder: &str, entry: &str) -> bool {
+        let is_exact = self.owners_of(folder).is_ok_and(|it| !it.is_nobody() && !it.is_loose);
+        let is_own = is_exact || (self.lists(folder) && ExportedName::parse(entry).is_none());
+        !is_own && self.lists(entry)
+    }
+
+    /// Canvas adds this student to a course when a teacher tries the view of a student.
+    pub fn is_test_student(&self, student: usize) -> bool {
+        let name = &self.people.all[student].name;
+        self.service == Some(Service::Canvas) && are_equivalent(name, "Test Student")
+    }
+
     fn row(&self, student: usize) -> &[String] {
         &self.table.rows[self.rows[student]]
     }
@@ -148,4 +163,19 @@ fn service_of(table: &Table) -> Option<Service> {
         return Some(Service::Canvas);
     }
     table.rows.iter().any(|row| participant(&row[0]).is_some()).then_some(Service::Moodle)
+}
+
+#[test]
+fn the_only_entry_of_a_folder_counts_unless_the_folder_names_a_student() {
+    let table = Table::parse(b"id,name\n1001,Ann\n1002,Bo").expect("a table");
+    let roster = Roster::of(table).expect("a roster");
+    for (folder, entry, expected) in [
+        ("lab-2a.zip", "1001", true),
+        ("lab-2a.zip", "my-raft", false),
+        ("1002.zip", "Ann_7_assignsubmission_file", false),
+        ("CS425-Lab 2A-1002.zip", "Ann_7_assignsubmission_file", true),
+        ("1002-final.zip", "ann", false),
+    ] {
+        assert_eq!(roster.is_export_of_one(folder, entry), expected, "{folder}/{entry}");
+    }
 }

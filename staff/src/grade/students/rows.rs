@@ -5,7 +5,7 @@ mod by_name;
 mod by_person;
 mod saved_rows;
 
-use crate::grade::names::{are_identical, lowercase};
+use crate::grade::names::{are_equivalent, are_identical, lowercase};
 use crate::grade::results::sheet::Grade;
 use crate::grade::students::people::{People, Person};
 use crate::grade::students::roster::Roster;
@@ -83,6 +83,19 @@ impl Row {
     pub fn of(grade: &Grade) -> Row {
         Row { name: grade.name.clone(), student: grade.student.clone() }
     }
+
+    /// Whether a word is the name of this row, or its student's name or id.
+    pub fn is_called(&self, word: &str) -> bool {
+        let is_word = |name: &String| {
+            are_equivalent(name, word) || are_equivalent(name, word.trim_start_matches('\''))
+        };
+        self.names().any(is_word)
+    }
+
+    fn names(&self) -> impl Iterator<Item = &String> {
+        let of_student = self.student.iter().flat_map(|it| it.ids.iter().chain([&it.name]));
+        of_student.chain([&self.name]).filter(|word| !word.is_empty())
+    }
 }
 
 /// Finds the row that the staff mean: by its name, or by the student's name or id.
@@ -92,9 +105,7 @@ impl<'r> RowFinder<'r> {
     pub fn new(rows: &'r [Row]) -> RowFinder<'r> {
         let mut by_word: BTreeMap<String, Vec<&Row>> = BTreeMap::new();
         for row in rows {
-            let of_student = row.student.iter().flat_map(|it| it.ids.iter().chain([&it.name]));
-            let words = of_student.chain([&row.name]).filter(|word| !word.is_empty());
-            for word in BTreeSet::from_iter(words.map(|word| search_key(word))) {
+            for word in BTreeSet::from_iter(row.names().map(|word| search_key(word))) {
                 by_word.entry(word).or_default().push(row);
             }
         }

@@ -172,7 +172,7 @@ impl<'t> Term<'t> {
         let out = self.folder.at("out");
         let saved = load_all(&out);
         let paths = self.authors.keys().map(|name| self.folder.at("class").join(name));
-        let class = class::read(&Vec::from_iter(paths), &|name| self.roster.lists(name))?;
+        let class = class::read(&Vec::from_iter(paths), &|_, _| false)?;
         let assigned = rows::assign(class, Some(&self.roster), &saved, &parts)?;
         let corrections = Corrections::read(&out, &course, &assigned.all_rows(&saved))?;
         let mut graded = Vec::new();
@@ -262,7 +262,7 @@ fn check_class(students: &[Student], source: Source) {
     let line = format!("student,part,points,reason\n{},2A,99,appeal", students[0].id);
     term.folder.write(format!("out/{CORRECTIONS_FILE}"), line);
     let said = term.grade("2B").expect("the same uploads are accepted").join("\n");
-    assert!(said.contains(&format!("_{}. Download", students[0].id)), "{said}");
+    assert!(said.contains(&format!("_{}. Import", students[0].id)), "{said}");
     assert!(said.contains("PARTS=2A`"), "{said}");
     term.grade("2A").expect("the same uploads are accepted");
     assert_eq!(term.cells()[0], if students[0].cell == "EX" { "EX" } else { "99" });

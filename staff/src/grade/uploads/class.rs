@@ -94,9 +94,11 @@ impl Class {
 /// Gradescope's name for the folder of one student's upload.
 const GRADESCOPE_FOLDER: &str = "submission";
 
-/// Reads the submissions of a class. If this returns an error, nothing is graded. `is_listed` says
-/// whether the name of an upload fits a student of the roster.
-pub fn read(paths: &[PathBuf], is_listed: &dyn Fn(&str) -> bool) -> Result<Class, String> {
+/// Says whether a folder with a single entry is an export. It gets the names of both.
+pub type IsExportOfOne<'i> = &'i dyn Fn(&str, &str) -> bool;
+
+/// Reads the submissions of a class. If this returns an error, nothing is graded.
+pub fn read(paths: &[PathBuf], is_export_of_one: IsExportOfOne) -> Result<Class, String> {
     let mut paths: Vec<PathBuf> = rejoin_split_paths(paths)
         .iter()
         .map(|path| existing_absolute_path(path))
@@ -108,7 +110,7 @@ pub fn read(paths: &[PathBuf], is_listed: &dyn Fn(&str) -> bool) -> Result<Class
         [path] if !path.ends_with(GRADESCOPE_FOLDER) => {
             let mut files = read_only_path(path)?;
             let notices = answers::take_notices(path, &mut files);
-            let mut class = read_student_or_class(path, files, is_listed)?;
+            let mut class = read_student_or_class(path, files, is_export_of_one)?;
             class.notices.extend(notices);
             class
         }
@@ -159,17 +161,17 @@ fn read_each(paths: Vec<PathBuf>) -> Result<Class, String> {
 fn read_student_or_class(
     path: &Path,
     mut files: SubmittedFiles,
-    is_listed: &dyn Fn(&str) -> bool,
+    is_export_of_one: IsExportOfOne,
 ) -> Result<Class, String> {
     let skipped = files.iter().filter(|(_, file)| **file == SubmittedFile::Skipped);
     let mut skipped: BTreeSet<PathBuf> = skipped.map(|(path, _)| path.clone()).collect();
     files.retain(|path, _| !skipped.contains(path));
     let crates = submission::find_crates(&files);
-    // A student's own upload stays theirs, whatever the folder in it is called.
     let name = name_encoding::decode_os_name(path.file_name().unwrap_or_default());
-    let of_one = || class_export::split_class_of_one(&files, &crates, is_listed);
-    let export = class_export::split_class(&files, &crates);
-    if let Some(export) = export.or_else(|| of_one().filter(|_| !is_listed(&name))) {
+    let is_listed = |entry: &str| is_export_of_one(&name, entry);
+    let export = class_export::split_class(&files, &crates)
+        .or_else(|| class_export::split_class_of_one(&files, &crates, &is_listed));
+    if let Some(export) = export {
         drop(files);
         return read_export(path, export, skipped);
     }

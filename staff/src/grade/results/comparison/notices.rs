@@ -1,6 +1,6 @@
 //! Tells the staff what a [`Comparison`] has found.
 
-use super::{Comparison, FilledCell, Kept, OtherMaximum, Outdated};
+use super::{Comparison, FilledCell, Kept, KeptCells, OtherMaximum, Outdated};
 use crate::grade::results::corrections::CORRECTIONS_FILE;
 use crate::grade::results::exports;
 use crate::grade::results::formats::format_points;
@@ -53,13 +53,16 @@ impl Comparison<'_> {
 
         let misassigned = self.misassigned.iter();
         let misassigned = notice_of_list(
-            "these students have points from an upload that the roster assigns to somebody else",
+            "these students have points from an upload that the roster does not assign to them",
             misassigned.map(|(position, upload)| format!("{} from {upload}", student(*position))),
         );
         let misassigned = misassigned.map(|notice| format!("{notice}. {WRONG_MATCH_ADVICE}"));
 
         let mut kept: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-        for ((why, position), parts) in &self.kept {
+        for ((why, position), KeptCells { parts, grades }) in &self.kept {
+            if *why == Kept::NoUpload && gradebook.roster.is_test_student(*position) {
+                continue;
+            }
             let mut item = student(*position).to_string();
             if parts.len() < part_count {
                 item += &format!(" for {}", parts.join(" and "));
@@ -72,6 +75,12 @@ impl Comparison<'_> {
                     "the points of these students are not known"
                 }
             };
+            if !grades.is_empty() {
+                item += &format!(
+                    ", who keeps {}",
+                    Vec::from_iter(grades.values().copied()).join(" and ")
+                );
+            }
             kept.entry(state).or_default().push(item);
         }
         let kept = kept.into_iter().filter_map(|(state, items)| {
@@ -86,7 +95,7 @@ impl Comparison<'_> {
         for Outdated { part, rows, settings } in &self.outdated {
             let advice = match settings {
                 Some(settings) => format!(
-                    "Download the roster again, run `{}`, and import the new file",
+                    "Download that assignment's roster again, run `{}`, and import the new file",
                     exports::command(settings, shown(tables.out))
                 ),
                 None => format!(
@@ -96,11 +105,15 @@ impl Comparison<'_> {
             };
             changes.entry(advice).or_default().push(format!("{part} for {}", some_of(rows)));
         }
+        // Each command overwrites the gradebook of the one before.
+        let first = match tables.gradebook {
+            Some(_) => " Import this command's file before you go on.",
+            None => "",
+        };
         let notice = |(advice, changes): (String, Vec<String>)| {
             let changes = changes.join("; ");
-            format!(
-                "these points have changed, and are not in {GRADEBOOK_FILE}: {changes}. {advice}"
-            )
+            let what = format!("these points have changed, and are not in {GRADEBOOK_FILE}");
+            format!("{what}: {changes}.{first} {advice}")
         };
         changes.into_iter().map(notice).collect()
     }

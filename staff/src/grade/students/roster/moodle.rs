@@ -77,18 +77,19 @@ impl Roster {
     }
 
     fn members_of(&self, name: &str) -> Result<Match, String> {
-        // In the name of an upload, Moodle writes a blank for an underscore.
-        let is_exact = |group: &str| {
-            are_identical(group, name) || are_identical(&group.replace('_', " "), name)
-        };
         let sought = letters(name);
         let is_similar = |group: &str| {
             let group = letters(group);
             !sought.is_empty() && (group == sought || without_accents(&group) == sought)
         };
-        let exact = self.groups_that(is_exact);
-        let is_loose = exact.is_empty();
-        let fitting = if is_loose { self.groups_that(is_similar) } else { exact };
+        // In the name of an upload, Moodle writes a blank for an underscore.
+        let as_exported = self.groups_that(|group| are_identical(&group.replace('_', " "), name));
+        let mut fitting = self.groups_that(|group| are_identical(group, name));
+        let is_loose = as_exported.len() > 1 || (fitting.is_empty() && as_exported.is_empty());
+        if fitting.is_empty() {
+            fitting =
+                if as_exported.is_empty() { self.groups_that(is_similar) } else { as_exported };
+        }
         if fitting.len() > 1 {
             let names = Vec::from_iter(fitting.keys().map(|group| format!("{group:?}")));
             return Err(format!("fits the groups {}", names.join(" and ")));
@@ -116,6 +117,12 @@ impl Roster {
         }
         groups.remove("");
         groups
+    }
+
+    /// Whether this is Moodle's worksheet, and Moodle has named the upload.
+    pub fn is_worksheet_for(&self, upload: &str) -> bool {
+        let service = ExportedName::parse(upload).map(|exported| exported.service);
+        service == Some(Service::Moodle) && self.service == service
     }
 
     /// Returns a student's status in Moodle's worksheet. No other roster says who was late.

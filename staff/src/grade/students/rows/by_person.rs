@@ -55,7 +55,10 @@ pub fn assign(assigned: &mut Assigned, saved_rows: &SavedRows) -> Result<(), Str
             let late = moodle::is_late(status);
             let deliveries = work.handed_in.deliveries.iter_mut();
             deliveries.for_each(|it| it.origin.late = late.or(it.origin.late));
-            doubts.unknown_statuses.extend(late.is_none().then_some(status));
+            // The status says nothing about work that came by email.
+            let is_described =
+                roster.is_some_and(|it| it.is_worksheet_for(work.handed_in.exported_name()));
+            doubts.unknown_statuses.extend((is_described && late.is_none()).then_some(status));
         }
     }
     assigned.notices.extend(doubts.notices());
@@ -67,6 +70,8 @@ pub fn assign(assigned: &mut Assigned, saved_rows: &SavedRows) -> Result<(), Str
 #[derive(Default)]
 struct Doubts<'d> {
     unmatched: Vec<String>,
+    /// Gradescope's submitters whom the roster lacks.
+    strangers: Vec<String>,
     loose: Vec<String>,
     /// The statuses in Moodle's worksheet that do not show whether an upload was late.
     unknown_statuses: Vec<&'d str>,
@@ -76,7 +81,7 @@ impl Doubts<'_> {
     /// The work still has the rows that its name gave it.
     fn add_team(&mut self, work: &Work, team: &Team, listed: &[Row]) {
         let upload = &work.handed_in.name;
-        self.unmatched.extend(team.strangers.iter().map(|person| format!("{upload} by {person}")));
+        self.strangers.extend(team.strangers.iter().map(|person| format!("{person} in {upload}")));
         let mut loose: Vec<&Row> = team.loose_members.iter().map(|it| &listed[*it]).collect();
         if team.members.is_empty() && team.strangers.is_empty() {
             // An earlier upload of the same name may have gone to a listed student.
@@ -92,6 +97,9 @@ impl Doubts<'_> {
         let unmatched = notice_of_list("these uploads belong to no listed student", self.unmatched);
         let advice = "To assign one, rename it to its student's id, or correct the roster";
         let unmatched = unmatched.map(|notice| format!("{notice}. {advice}"));
+        let strangers = notice_of_list("the roster does not list these submitters", self.strangers);
+        let advice = format!("To assign one, enter their id as `:sid:` in {METADATA_FILE}");
+        let strangers = strangers.map(|notice| format!("{notice}. {advice}"));
         let loose = notice_of_list("these names do not match exactly, so check them", self.loose);
         let loose = loose.map(|notice| format!("{notice}. {WRONG_MATCH_ADVICE}"));
         let lateness = self.unknown_statuses.first().map(|status| {
@@ -101,7 +109,7 @@ impl Doubts<'_> {
                 self.unknown_statuses.len()
             )
         });
-        [unmatched, loose, lateness].into_iter().flatten()
+        [unmatched, strangers, loose, lateness].into_iter().flatten()
     }
 }
 
