@@ -224,7 +224,7 @@ impl Runner<'_> {
             return Ok(());
         };
         if is_cut_short(result, &again.result) {
-            let text = "the log has only the beginning of this run, because it is too long";
+            let text = "the log has only the beginning of this run, because its replay hit a limit";
             result.notes.push(Note::new(NoteId::FilesNotSaved, text));
         } else if let Some(difference) = describe_difference(result, &again.result)
             && result.verdict != RunVerdict::Differs
