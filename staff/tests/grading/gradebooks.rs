@@ -100,6 +100,18 @@ fn points_under_another_maximum_are_not_exported() {
 }
 
 #[test]
+fn a_refused_export_does_not_ask_for_an_import() {
+    let office = office();
+    office.grade("--part=2A c --roster=r.csv", 0);
+    office.grade("--part=2B c --roster=r.csv", 0);
+    office.write("out/corrections.csv", &CORRECTION.replace("2A", "2B"));
+    office.write("fifty.toml", "parts = '2A'\nruns = 1\n[part.2A]\npoints = 50");
+    let said = office.grade("--rules=fifty.toml --roster=r.csv", 64);
+    assert!(said.contains("are not in gradebook.csv: 2B for A_11. "), "{said}");
+    assert!(!said.contains("Import this command's file"), "{said}");
+}
+
+#[test]
 fn the_folder_of_the_grades_may_begin_with_a_tilde() {
     let office = office();
     expect_exit(&mut office.command("--part=2A c --out=~/grades"), 0);

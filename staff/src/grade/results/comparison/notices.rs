@@ -106,10 +106,8 @@ impl Comparison<'_> {
             changes.entry(advice).or_default().push(format!("{part} for {}", some_of(rows)));
         }
         // Each command overwrites the gradebook of the one before.
-        let first = match tables.gradebook {
-            Some(_) => " Import this command's file before you go on.",
-            None => "",
-        };
+        let has_exported = tables.gradebook.is_some() && self.refusal(tables).is_none();
+        let first = if has_exported { " Import this command's file before you go on." } else { "" };
         let notice = |(advice, changes): (String, Vec<String>)| {
             let changes = changes.join("; ");
             let what = format!("these points have changed, and are not in {GRADEBOOK_FILE}");
