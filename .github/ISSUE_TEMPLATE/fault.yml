@@ -8,7 +8,7 @@ body:
     attributes:
       label: Version
       description: What `cargo lab --version` prints.
-      placeholder: "2026.9"
+      placeholder: "2027.1"
     validations:
       required: true
   - type: input
