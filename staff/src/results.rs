@@ -108,6 +108,7 @@ impl Results {
 mod tests {
     use super::*;
     use crate::sample::Folder;
+    use course::RaceSearch;
     use flate2::read::GzDecoder;
     use std::fs::{self, File};
 
@@ -130,6 +131,15 @@ mod tests {
     }
 
     #[test]
+    fn a_stored_race_is_read() {
+        let results = Results::read(&read_stored("eeaa706/results/race.json")).expect("valid");
+        let Some(RaceSearch::Found(race)) = &results.tests[0].runs[0].race else {
+            panic!("the run has no race")
+        };
+        assert_eq!(race.before.place, "raft/src/raft.rs:137");
+    }
+
+    #[test]
     fn stored_results_are_read() {
         for (file, ended, tests, expected) in [
             ("69c7067/results/results-passed.json", "passed", 3, 3),
@@ -145,6 +155,7 @@ mod tests {
             ("eb60174/results/failed-on-threads.json", "failed", 1, 0),
             ("eb60174/results/mr-failed.json", "failed", 1, 0),
             ("39d43d2/results/denied.json", "failed", 1, 0),
+            ("eeaa706/results/race.json", "failed", 1, 0),
         ] {
             let results = Results::read(&read_stored(file)).expect("valid");
             let passed = results.tests.iter().filter(|it| it.runs.iter().all(has_passed));

@@ -18,7 +18,7 @@ use serde_json::Value;
 use staff::work_tree::target_directory;
 use std::path::{Path, PathBuf};
 
-const LAST_RELEASE: &str = "2026.8";
+const LAST_RELEASE: &str = "2026.9";
 
 struct UnpackedRelease {
     name: String,

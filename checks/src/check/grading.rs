@@ -88,17 +88,19 @@ pub fn grade_with_two_workers(check: &CheckRun) -> Result<(), Problem> {
     let scratch = scratch_folder()?;
     scratch.grade_class(&Grading { in_sandbox: has_sandbox(check), ..WITH_TWO_WORKERS })?;
     scratch.check_appeal(WITH_TWO_WORKERS.out)?;
-    check_stored_appeal()?;
+    check_stored_appeal("39d43d2", "12", "basic_agree_2b", 7000)?;
+    check_stored_appeal("eeaa706", "15", "rpc_bytes_2b", 132_057_812)?;
     Ok(remove(&scratch.path)?)
 }
 
-/// A run that failed in a grading of 2026.8 fails again, on the sources that were stored with it.
-fn check_stored_appeal() -> Result<(), Problem> {
-    let stored = unpack_stored("39d43d2", "workers")?;
+/// A run that failed in a release's grading fails again, on the sources that were stored with it.
+fn check_stored_appeal(commit: &str, student: &str, test: &str, seed: u64) -> Result<(), Problem> {
+    let stored = unpack_stored(commit, "workers")?;
     let mut make = Command::new("make");
-    make.args(["appeal", "STUDENT=12", "TEST=basic_agree"]).current_dir(root());
+    make.args(["appeal", &format!("STUDENT={student}"), &format!("TEST={test}")])
+        .current_dir(root());
     let said = run_and_echo(make.arg(format!("OUT={}", stored.join("term/grades").display())))?;
-    require_text("the appeal", &said, "Replaying basic_agree_2b with seed 7000.")?;
+    require_text("the appeal", &said, &format!("Replaying {test} with seed {seed}"))?;
     require_text("the appeal", &said, "The run failed as it did in grading.")?;
     // `make clean` would keep a folder with grades.
     Ok(remove(&stored)?)

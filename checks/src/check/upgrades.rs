@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Commits, each with an edition.
-const RELEASES: [(&str, &str); 9] = [
+const RELEASES: [(&str, &str); 11] = [
     ("786efc8", "2023"),
     ("b2e19dd", "2023"),
     ("b2e19dd", "2026"),
@@ -23,6 +23,8 @@ const RELEASES: [(&str, &str); 9] = [
     ("eb60174", "2026"),
     ("39d43d2", "2023"),
     ("39d43d2", "2026"),
+    ("eeaa706", "2023"),
+    ("eeaa706", "2026"),
 ];
 
 /// The files that the student changes, each with the folder that has the change if the kit has

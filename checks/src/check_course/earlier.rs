@@ -66,7 +66,7 @@ mod tests {
     #[test]
     fn every_release_has_a_solution_and_keeps_its_name() {
         let all = EarlierSolution::all().expect("the archives are readable");
-        for name in "2026.1 2026.2 2026.2a 2026.2b 2026.3 2026.6 2026.7 2026.8".split(' ') {
+        for name in "2026.1 2026.2 2026.2a 2026.2b 2026.3 2026.6 2026.7 2026.8 2026.9".split(' ') {
             let named: Vec<_> = all.iter().filter(|solution| solution.is_named(name)).collect();
             assert_eq!(named.len(), 1, "{name}");
             assert!(named[0].solved_parts(&Course::load()).contains(&"3B".into()), "{name}");

@@ -1,15 +1,15 @@
-//! The grades that 2026.8 stored (`kit/lab/tests/stored`) are read, and keep their points.
+//! The grades that releases stored (`kit/lab/tests/stored`) are read, and keep their points.
 
 use crate::{Office, expect_exit};
 use std::fs;
 use std::process::Command;
 
 /// Returns an office with the contents of a stored folder. Its grades are in `grades`.
-fn office_with(folder: &str) -> Office {
+fn office_with(commit: &str, folder: &str) -> Office {
     let office = Office::with(&[]);
     let mut tar = Command::new("tar");
-    tar.arg("-xzf").arg(course::root().join("kit/lab/tests/stored/39d43d2.tar.gz"));
-    tar.arg("--strip-components=2").arg(format!("39d43d2/{folder}"));
+    tar.arg("-xzf").arg(course::root().join(format!("kit/lab/tests/stored/{commit}.tar.gz")));
+    tar.arg("--strip-components=2").arg(format!("{commit}/{folder}"));
     assert!(tar.current_dir(&office.0).status().expect("tar runs").success());
     office
 }
@@ -29,7 +29,7 @@ fn assert_rewrites(office: &Office, staff: &mut Command, files: &[&str]) {
 
 #[test]
 fn a_term_keeps_its_rows_its_corrections_and_its_gradebook() {
-    let office = office_with("term");
+    let office = office_with("39d43d2", "term");
     let mut staff = office.command("--rules=2a.toml --out=grades --roster=roster.csv");
     staff.arg("--column=Lab 2A");
     assert_rewrites(&office, &mut staff, &["grades/grades.csv", "grades/gradebook.csv"]);
@@ -42,7 +42,7 @@ fn a_term_keeps_its_rows_its_corrections_and_its_gradebook() {
 
 #[test]
 fn a_late_team_of_gradescope_keeps_its_rows() {
-    let office = office_with("gradescope");
+    let office = office_with("39d43d2", "gradescope");
     let mut staff = office.command("--rules=grade.toml --out=grades");
     assert_rewrites(&office, &mut staff, &["grades/grades.csv"]);
 }
@@ -50,7 +50,43 @@ fn a_late_team_of_gradescope_keeps_its_rows() {
 /// No run has this seed, so nothing is replayed. The check `workers` replays a stored run.
 #[test]
 fn an_appeal_lists_the_stored_seeds() {
-    let office = office_with("term");
+    let office = office_with("39d43d2", "term");
     let said = expect_exit(&mut office.staff("appeal --student=12 --out=grades --seed=1"), 64);
     assert!(said.contains("2B  basic_agree_2b failed with seed 7000\n"), "{said}");
+}
+
+/// Returns the command that writes the gradebook of the first deadline in the term of 2026.9.
+fn export_2a(office: &Office) -> Command {
+    let mut staff = office.command("--rules=2a.toml --out=grades --roster=roster3.csv");
+    staff.arg("--column=Lab 2A");
+    staff
+}
+
+#[test]
+fn a_term_with_points_beyond_the_course_keeps_its_rows() {
+    let office = office_with("eeaa706", "term");
+    assert_rewrites(&office, &mut export_2a(&office), &["grades/grades.csv"]);
+    let table = office.read("grades/grades.csv");
+    for row in ["_11,220,220,", "_12,139.12,220,", "_13,100,220,", "_14,110,220,", "_15,197.5,220,"]
+    {
+        assert!(table.contains(row), "{row} is not in {table}");
+    }
+}
+
+#[test]
+fn a_correction_after_a_stored_export_names_the_command_to_repeat() {
+    let office = office_with("eeaa706", "term");
+    let corrections = office.read("grades/corrections.csv") + "11,2B,,-5,test\n";
+    office.write("grades/corrections.csv", &corrections);
+    let said = expect_exit(&mut export_2a(&office), 0);
+    assert!(said.contains("2B for Ames-Alice_11"), "{said}");
+    assert!(said.contains("PARTS=2B ROSTER=term/roster3.csv COLUMN='Lab 2B'"), "{said}");
+}
+
+#[test]
+fn an_appeal_lists_a_stored_failure_on_real_threads() {
+    let office = office_with("eeaa706", "term");
+    let said = expect_exit(&mut office.staff("appeal --student=15 --out=grades --seed=1"), 64);
+    let is_listed = |line: &str| line.contains("rpc_bytes_2b") && line.contains("132057812");
+    assert!(said.lines().any(is_listed), "{said}");
 }

@@ -23,7 +23,7 @@ struct StoredRuns {
     records: &'static [(&'static str, &'static str)],
 }
 
-const STORED: [StoredRuns; 4] = [
+const STORED: [StoredRuns; 6] = [
     StoredRuns {
         release: "2026.5",
         commit: "b2e19dd",
@@ -61,6 +61,21 @@ const STORED: [StoredRuns; 4] = [
         scenarios: &["scenarios/coarse-clock.txt", "scenarios/lost-entries.txt"],
         bugs: &["bug.patch"],
         records: &[("2023", "kept-denial/choices.txt")],
+    },
+    StoredRuns {
+        release: "2026.9",
+        commit: "eeaa706",
+        scenarios: &["scenarios/letters.txt"],
+        bugs: &["race.patch"],
+        records: &[("2023", "kept-race/choices.txt")],
+    },
+    // Both bugs of this release fail the same hunt, so each needs its own solution.
+    StoredRuns {
+        release: "2026.9",
+        commit: "eeaa706",
+        scenarios: &[],
+        bugs: &["panic.patch"],
+        records: &[("2023", "kept-panic/choices.txt")],
     },
 ];
 
@@ -109,6 +124,7 @@ fn replay_failures(check: &CheckRun, work_tree: &WorkTree, kit: &Tree) -> Result
             expect(&mut make, true, "1 of 1 tests passed")?;
         }
 
+        work_tree.replace(&files)?;
         let mut git = work_tree.command("git");
         git.env("GIT_CEILING_DIRECTORIES", work_tree.tree.with_file_name(""));
         git.env_remove("GIT_DIR").env_remove("GIT_WORK_TREE");

@@ -109,6 +109,7 @@ fn files_of_earlier_releases() {
     check(include_str!("cases/stored-2026.6.txt"));
     check(include_str!("cases/stored-2026.7.txt"));
     check(include_str!("cases/stored-2026.8.txt"));
+    check(include_str!("cases/stored-2026.9.txt"));
 }
 
 #[test]
