@@ -4,6 +4,7 @@
 use crate::log::{OWN_LOGGER_ADVICE, is_about_own_logger};
 use crate::students_code::{students_frame, students_place};
 use course::{Cause, CauseKind};
+use labrt::source::frames_in_coroutine;
 use labrt::world::{Failure, FailureKind};
 use std::env;
 
@@ -45,10 +46,9 @@ pub(crate) fn explained(failure: &Failure) -> Failure {
     failure
 }
 
-/// The student's frames of one simulated thread, the innermost first. A coroutine's backtrace
-/// continues with the frames that resumed it, which are left out.
+/// The student's frames of one simulated thread, the innermost first.
 pub(crate) fn frames_of_thread(backtrace: &str) -> Vec<Frame> {
-    students_frames(backtrace.split("corosensei").next().unwrap_or_default())
+    students_frames(frames_in_coroutine(backtrace))
 }
 
 /// The student's frames, the innermost first. A line appears once, even if a closure and its caller

@@ -4,8 +4,8 @@ use labrt::source::{self, Owner};
 use std::panic::Location;
 use std::sync::Once;
 
-/// The folders of the workspace that students do not write. All others are theirs, including the
-/// crates that they add.
+/// The folders of the workspace that students do not write. The other crates of the workspace are
+/// theirs, including those that they add. A vendored library is not a crate of the workspace.
 const KIT_FOLDERS: [&str; 4] = ["kit", "labgob", "labrpc", "tests"];
 
 /// The scenarios of the harness's own tests play the student.

@@ -6,7 +6,10 @@
 use std::fmt::Display;
 use std::path::PathBuf;
 
-use crate::source::{Owner, from_workspace_root, is_absolute, owner_of, place_in_backtrace};
+use crate::source::{
+    Owner, frames_in_coroutine, from_workspace_root, is_absolute, library_of, owner_of,
+    place_in_backtrace,
+};
 
 /// The frame found in a backtrace, and the part of the backtrace worth printing.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -55,10 +58,7 @@ pub(crate) fn culprit_frame(backtrace: &impl Display) -> Culprit {
 }
 
 fn culprit_in(text: &str) -> Culprit {
-    let frames = parse_frames(text);
-    // A coroutine's backtrace continues with the frames that resumed it.
-    let end = frames.iter().position(Frame::is_coroutine_entry).unwrap_or(frames.len());
-    let frames = &frames[..end];
+    let frames = parse_frames(frames_in_coroutine(text));
     let is_user = |frame: &Frame<'_>| matches!(frame.owner(), Owner::User | Owner::Framework);
     let Some(first) = frames.iter().position(is_user) else {
         let through_labrt = frames.iter().any(|frame| frame.owner() == Owner::Runtime);
@@ -102,26 +102,18 @@ impl Frame<'_> {
         self.place.as_ref().map_or(Owner::Library, |(file, _)| owner_of(file))
     }
 
-    /// The library that this file belongs to: `rayon` for
-    /// `.../registry/src/index/rayon-1.11.0/src/...`.
+    /// The library that this file belongs to, such as `rayon`.
     fn library(&self) -> Option<String> {
         let (file, _) = self.place.as_ref()?;
-        let text = file.to_string_lossy();
-        let (_, below) = text.split_once("/registry/src/")?;
-        let (name, _version) = below.split('/').nth(1)?.rsplit_once('-')?;
         // `log` only passes a line on to a logger, which is the library to name.
-        (name != "log").then(|| name.to_owned())
-    }
-
-    /// Is this the first frame of a coroutine?
-    fn is_coroutine_entry(&self) -> bool {
-        self.place.as_ref().is_some_and(|(file, _)| file.to_string_lossy().contains("/corosensei-"))
+        library_of(file).filter(|name| name != "log")
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::culprit_in;
+    use crate::source::{Owner, declare};
 
     /// The advice for a std lock that these frames took, called from `file`.
     fn advice(frames: &[(&str, &str)], file: &str) -> String {
@@ -155,7 +147,10 @@ mod tests {
 
     #[test]
     fn the_advice_is_about_what_the_line_called() {
-        let (here, elsewhere) = ("raft/src/election.rs", "/pool/src/lib.rs");
+        let here = "raft/src/election.rs";
+        let elsewhere = "/pool/src/lib.rs";
+        // This package is not on the machine, so it would count as a library.
+        declare("/pool", Owner::User);
         let registry = "/cargo/registry/src/index";
         let core = format!("{registry}/rayon-core-1.13.0/src/registry.rs");
         let rayon = format!("{registry}/rayon-1.11.0/src/iter/mod.rs");
