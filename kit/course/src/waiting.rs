@@ -35,6 +35,20 @@ pub struct ThreadRow {
     /// The names of the servers that these threads work for.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub servers: Vec<String>,
+    /// The learner's lines that have called the one at `place`, the innermost first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub callers: Vec<String>,
+    /// The lines at which the threads have taken locks that others wait for.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub held_locks: Vec<String>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub waits_for_lock: bool,
+    /// Whether one of the threads waits for itself, perhaps through others.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_in_cycle: bool,
+    /// Whether one of the threads waits for itself directly.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub waits_for_itself: bool,
 }
 
 impl ThreadRow {

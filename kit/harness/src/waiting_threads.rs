@@ -43,8 +43,17 @@ impl RunContext {
 
     /// The table of the failure, as the run's record contains it.
     pub(crate) fn waiting_threads(&self) -> WaitingThreads {
-        let table = add_callers(self.clues().threads, &self.frames_of_rows.lock());
+        let frames = self.frames_of_rows.lock();
+        let table = self.clues().threads;
+        let callers_of = |row: &ThreadRow| {
+            let is_same = |own: &ThreadRow| own.name == row.name && own.place == row.place;
+            let own = table.rows.iter().position(is_same).and_then(|index| frames.get(&index));
+            let places = own.into_iter().flatten().map(|frame| frame.place.clone());
+            places.filter(|place| Some(place) != row.place.as_ref()).collect()
+        };
+        let table = add_callers(table.clone(), &frames);
         let convert = |row: ThreadRow| course::ThreadRow {
+            callers: callers_of(&row),
             is_idle_applier: is_idle_applier(&row),
             is_call: row.is_call,
             servers: row.servers,
@@ -54,6 +63,10 @@ impl RunContext {
             waited: row.waited,
             place: row.place,
             details: row.details,
+            held_locks: row.held_locks,
+            waits_for_lock: row.waits_for_lock,
+            is_in_cycle: row.is_in_cycle,
+            waits_for_itself: row.waits_for_itself,
         };
         WaitingThreads {
             rows: table.rows.into_iter().map(convert).collect(),

@@ -43,6 +43,13 @@ pub struct ThreadRow {
     pub received_type: Option<&'static str>,
     /// The longest wait of a call, or a long one without a deadline: its thread and its length.
     pub long_wait: Option<(u64, Duration)>,
+    /// The lines at which the threads have taken locks that others wait for.
+    pub held_locks: Vec<String>,
+    pub waits_for_lock: bool,
+    /// Whether one of the threads waits for itself, perhaps through others.
+    pub is_in_cycle: bool,
+    /// Whether one of the threads waits for itself directly.
+    pub waits_for_itself: bool,
 }
 
 impl fmt::Display for ThreadTable {

@@ -39,6 +39,8 @@ pub(super) struct ThreadSnapshot {
     pub(super) awaited_threads: Vec<ThreadNumber>,
     /// The number of threads that wait for this one, directly or indirectly.
     pub(super) awaited_by: usize,
+    /// Whether this thread is among those.
+    pub(super) is_in_cycle: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -57,6 +59,7 @@ pub(super) struct WantedLock {
     pub(super) holder: ThreadNumber,
     /// Such as `the Mutex<State> it took at raft/src/raft.rs:133`.
     pub(super) description: String,
+    pub(super) taken_at: Option<Site>,
 }
 
 /// What these threads are doing, in the same order.
@@ -64,10 +67,7 @@ pub(super) fn snapshot_threads(threads: &[Arc<ThreadInfo>]) -> Vec<ThreadSnapsho
     let names = ThreadNames::of(threads);
     let mut snapshots: Vec<ThreadSnapshot> =
         threads.iter().map(|info| ThreadSnapshot::of_thread(info, &names)).collect();
-    let awaited_by = count_all_awaiting(&snapshots);
-    for thread in &mut snapshots {
-        thread.awaited_by = awaited_by.get(&thread.info.number).copied().unwrap_or(0);
-    }
+    count_all_awaiting(&mut snapshots);
     snapshots
 }
 
@@ -80,22 +80,27 @@ pub(crate) fn count_awaiting(world: &Arc<World>, info: &ThreadInfo) -> usize {
         .map_or(0, |thread| thread.awaited_by)
 }
 
-/// For each thread, the number of threads that wait for it, directly or indirectly. The last thread
-/// in a chain has the most.
-fn count_all_awaiting(snapshots: &[ThreadSnapshot]) -> BTreeMap<ThreadNumber, usize> {
+/// Counts for each thread the threads that wait for it, directly or indirectly. The last thread in
+/// a chain has the most.
+fn count_all_awaiting(snapshots: &mut [ThreadSnapshot]) {
     let awaits: BTreeMap<ThreadNumber, &[ThreadNumber]> =
         snapshots.iter().map(|thread| (thread.info.number, &thread.awaited_threads[..])).collect();
     let mut counts = BTreeMap::new();
-    for thread in snapshots {
+    let mut in_cycles = BTreeSet::new();
+    for thread in &*snapshots {
         let (mut seen, mut open) = (BTreeSet::new(), thread.awaited_threads.clone());
         while let Some(next) = open.pop() {
             if seen.insert(next) {
                 open.extend(awaits.get(&next).copied().unwrap_or_default());
             }
         }
+        in_cycles.extend(seen.get(&thread.info.number).copied());
         seen.into_iter().for_each(|awaited| *counts.entry(awaited).or_default() += 1);
     }
-    counts
+    for thread in snapshots {
+        thread.awaited_by = counts.get(&thread.info.number).copied().unwrap_or(0);
+        thread.is_in_cycle = in_cycles.contains(&thread.info.number);
+    }
 }
 
 impl ThreadSnapshot {
@@ -161,6 +166,7 @@ impl ThreadSnapshot {
             wanted_lock: wants,
             awaited_threads: wait.map(|wait| wait.blocking_threads(now)).unwrap_or_default(),
             awaited_by: 0,
+            is_in_cycle: false,
             info: info.clone(),
         }
     }
@@ -212,9 +218,9 @@ impl Wait {
 
     fn wanted_lock(&self, now: Instant) -> Option<WantedLock> {
         let lock = self.lock(now)?;
-        let (holder, site) = lock.owner()?;
-        let site = site.map(|site| format!(" at {}", file_line(site))).unwrap_or_default();
+        let (holder, taken_at) = lock.owner()?;
+        let site = taken_at.map(|site| format!(" at {}", file_line(site))).unwrap_or_default();
         let what = format!("the {} it took{site}", lock.name());
-        Some(WantedLock { holder, description: what })
+        Some(WantedLock { holder, description: what, taken_at })
     }
 }

@@ -122,7 +122,7 @@ fn table(
             continue;
         }
         lines += 1 + locks.len();
-        table.rows.push(group.row(locks));
+        table.rows.push(group.row(locks, snapshots));
     }
     table.remarks.extend((left > 0).then(|| format!("and {left} more")));
     table.remarks.extend(thread_leak_line(threads));
@@ -156,7 +156,7 @@ impl ThreadGroup<'_> {
         self.0.iter().filter_map(|thread| thread.info.server.as_deref()).collect()
     }
 
-    fn row(&self, details: Vec<String>) -> ThreadRow {
+    fn row(&self, details: Vec<String>, snapshots: &[ThreadSnapshot]) -> ThreadRow {
         let first = self.0[0];
         let longest = self.longest_waiting();
         let is_long = longest.duration > LONG_WAIT && longest.limit.is_none();
@@ -175,7 +175,20 @@ impl ThreadGroup<'_> {
             received_type: first.received_type,
             long_wait: (is_long || first.is_in_call())
                 .then_some((longest.info.id, longest.duration)),
+            held_locks: self.held_locks(snapshots),
+            waits_for_lock: first.activity == Activity::WantsLock,
+            is_in_cycle: self.0.iter().any(|thread| thread.is_in_cycle),
+            waits_for_itself: self.0.iter().any(|it| it.awaited_threads.contains(&it.info.number)),
         }
+    }
+
+    /// Where this group has taken the locks that a thread has awaited for long, or in a cycle.
+    fn held_locks(&self, snapshots: &[ThreadSnapshot]) -> Vec<String> {
+        let blocked = snapshots.iter().filter(|it| it.is_in_cycle || it.duration > LONG_WAIT);
+        let wanted = blocked.filter_map(|thread| thread.wanted_lock.as_ref());
+        let ours = wanted.filter(|lock| self.0.iter().any(|it| it.info.number == lock.holder));
+        let places: BTreeSet<String> = ours.filter_map(|it| it.taken_at.map(file_line)).collect();
+        places.into_iter().collect()
     }
 
     fn doing(&self) -> String {
