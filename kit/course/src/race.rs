@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 #[serde(tag = "state", rename_all = "lowercase")]
 pub enum RaceSearch {
     Found(Box<Race>),
-    /// The search needs more work than it was given.
+    /// The search needs more work than it was given, or the failure needs pauses of which none
+    /// is proven. A smaller run may still show a race.
     Unfinished,
 }
 
