@@ -3,7 +3,7 @@
 use crate::{CauseId, Run, legacy};
 use std::fmt;
 
-/// The rows `what` and `expected` of a report.
+/// The message of a failure, in the parts that a diagnosis shows.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Statement {
     pub observed: String,

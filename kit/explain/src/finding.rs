@@ -24,6 +24,10 @@ pub struct Finding {
     /// The names of the servers whose threads matter. Empty if those of any server may.
     #[serde(skip)]
     pub servers: Vec<String>,
+    /// Whether a wrong step is the very violation that the failure's message states. It then only
+    /// adds the state in which that has happened.
+    #[serde(skip)]
+    pub restates_failure: bool,
 }
 
 /// How much a finding says about the failure. The most helpful kind is the first.
@@ -98,6 +102,7 @@ impl Finding {
             step: None,
             mistakes: Vec::new(),
             servers: Vec::new(),
+            restates_failure: false,
         }
     }
 

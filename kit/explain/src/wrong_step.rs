@@ -76,6 +76,7 @@ fn of_departures(
         let mut finding = wrong_step(wrong, trace, solution);
         if echo::repeats(cause, wrong) {
             finding.seen = echo::instead(wrong, &trace.header);
+            finding.restates_failure = true;
         }
         findings.push(finding);
     }

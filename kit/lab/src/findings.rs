@@ -1,11 +1,9 @@
 //! Puts the findings of a failed run into words, and reads the evidence of a kept run.
 
 use crate::run::artifacts::OUTCOME_FILE;
-use crate::text::padded;
 use course::{Run, RunVerdict, SeedLog, root};
-use explain::{Detail, Evidence, Finding, Kind, Language};
+use explain::{Evidence, Finding, Kind, Language};
 use std::path::{Path, PathBuf};
-use textwrap::core::display_width;
 use trace::file::{self, AnnotatedTrace};
 
 mod full_file;
@@ -80,20 +78,6 @@ pub fn run_in(folder: &Path) -> Option<Run> {
     SeedLog::read(&folder.join(OUTCOME_FILE)).ok()?.ended.pop()
 }
 
-/// Returns the label of a finding, or `None` if the message of the failure already contains it.
-pub fn label(finding: &Finding, language: Language) -> Option<&'static str> {
-    match finding.kind {
-        Kind::Wrong => Some(language.choose("wrong", "错误")),
-        Kind::Slow => Some(language.choose("slow", "缓慢")),
-        Kind::Stuck => Some(language.choose("stuck", "停滞")),
-        Kind::Repeating => Some(language.choose("repeats", "重复")),
-        Kind::Clue | Kind::Hunch => Some(language.choose("clue", "线索")),
-        Kind::Story => Some(language.choose("story", "经过")),
-        Kind::Suspect => None,
-        Kind::Note => Some(language.choose("note", "备注")),
-    }
-}
-
 /// Returns what was seen, and where.
 pub fn seen(finding: &Finding, language: Language) -> String {
     let text = finding.seen.text(language);
@@ -102,35 +86,4 @@ pub fn seen(finding: &Finding, language: Language) -> String {
         Some(place) => format!("{text} ({place})"),
         None => text,
     }
-}
-
-/// Whether a detail belongs to the guesses at the faulty lines.
-pub fn is_look_at(detail: &Detail) -> bool {
-    detail.label.id == "label-look-at"
-}
-
-/// Returns the label and the text of each detail. Only the first of several with the same label
-/// gets it, unless that is a time. Their places are in one column, if that fits into `width`.
-pub fn details(all: &[&Detail], language: Language, width: usize) -> Vec<(String, String)> {
-    let mut rows = Vec::new();
-    for alike in all.chunk_by(|one, next| one.label == next.label && next.label.id != "verbatim") {
-        let length = |detail: &&Detail| display_width(&detail.text.text(language));
-        let column = alike.iter().filter(|it| it.place.is_some()).map(length).max().unwrap_or(0);
-        for (position, detail) in alike.iter().enumerate() {
-            let label = if position == 0 { detail.label.text(language) } else { String::new() };
-            rows.push((label, row(detail, language, column, width)));
-        }
-    }
-    rows
-}
-
-fn row(detail: &Detail, language: Language, column: usize, width: usize) -> String {
-    let text = detail.text.text(language);
-    let Some(place) = &detail.place else { return text };
-    if is_look_at(detail) {
-        return format!("{place}  {text}");
-    }
-    let aligned = format!("{}  {place}", padded(&text, column));
-    let row = if display_width(&aligned) <= width { aligned } else { format!("{text}  {place}") };
-    row.trim_start().to_owned()
 }

@@ -46,6 +46,11 @@ pub fn of(
         }
         return Ok(of_step(part, number, failure_in_step(part, number)?.as_ref(), level));
     }
+    if let Some(step) = kept_runs::advised_step().filter(|_| place.part.is_none()) {
+        let part = part_named(course, &step.part)?;
+        check_number(part, step.number)?;
+        return Ok(of_step(part, step.number, Some(&step.failure), level));
+    }
     // A learner who has turned to a part on request has left the other failures behind.
     let is_in_part = |test: &str| course.test(test).is_some_and(|(its, _)| its.key == part.key);
     let is_meant = |test: &String| place.part.is_none() && (!part.on_request || is_in_part(test));
@@ -79,7 +84,9 @@ fn of_step(part: &Part, number: usize, failure: Option<&UnitFailure>, level: u32
     let test = failure.map(|failure| &failure.test).or(graded).map(String::as_str);
     let hints = step::hint(part, number, test, level, language_of_user());
     match failure {
-        Some(failure) if level == 1 => format!("{}\n{hints}", describe_failure(failure)),
+        Some(failure) if level == 1 => {
+            format!("{}\n{hints}", describe_failure(part, number, failure))
+        }
         _ => hints,
     }
 }
@@ -203,8 +210,9 @@ fn reading_rows(sections: &[String], language: Language) -> String {
 fn last_failure(test: &str, progress: &Progress) -> Option<KeptRun> {
     let outcome = kept_runs::newest(test, OUTCOME_FILE);
     let kept = outcome.and_then(|path| KeptRun::in_folder(path.parent()?));
-    // The progress does not contain replays.
-    if progress.of(test).is_none() {
+    // The progress contains neither replays nor the runs of a second look.
+    let is_latest = kept_runs::latest_test_and_run().is_some_and(|(latest, _)| latest == test);
+    if progress.of(test).is_none() || is_latest && progress.failure_of(test).is_none() {
         return kept.filter(|kept| kept.run.verdict.is_failure());
     }
     let cause = progress.failure_of(test)?;

@@ -9,10 +9,12 @@ mod shrinker;
 mod unsafe_steps;
 
 use crate::arguments::StressArguments;
+use crate::diagnose::Inquiry;
 use crate::exit::{CommandError, Exit};
 use crate::progress::{Last, Progress};
 use crate::report::console::Console;
-use crate::report::failure::{Failure, Lines};
+use crate::report::diagnosis::{Section, draw_sections};
+use crate::report::failure::Failure;
 use crate::report::json_file::open_json;
 use crate::report::{steps, stress as report};
 use crate::run::cargo::Cargo;
@@ -174,29 +176,30 @@ fn shrink_and_report(
     let (selected, began) = (*test.selected(), Instant::now());
     let (mut run, shrunk) =
         shrinker::shrink(session, built, &selected, test.runs[0].clone(), is_repeating, console)?;
-    if session.interrupt.signal().is_none() && !is_repeating {
-        run.race = session.runner(built).find_race(&selected, &run, built.profile);
-    }
+    let inquiry = Inquiry { session, built, selected: &selected };
+    // Each run of a repeated exchange takes seconds, which is too long for the search for a race.
+    let step = if is_repeating { inquiry.failed_step() } else { inquiry.examine(&mut run).0 };
     if shrunk.is_some() {
         // During shrinking, Ctrl-C asks for the report.
         forget_interruption();
     }
-    let (again, width) = (command_to_reproduce(&selected, &run), session.screen().width);
+    let again = command_to_reproduce(&selected, &run);
     let as_generated = Run { seed: test.runs[0].seed, ..run.clone() };
     Progress::set(&built.artifacts.root, &test.name, Last::failed(&as_generated, again.clone()));
-    let failure = Failure { selected: &selected, run: &run, also: &[], step: None };
-    let mut end = String::new();
+    let mut notes = Vec::from_iter(steps::listed(&run));
     if let Some(shrunk) = &shrunk {
         fs::write(built.artifacts.root.join(LAST_SHRUNK_FILE), text_to_keep(&run, shrunk))?;
-        end = describe_shrinking(shrunk, began, width);
+        notes.extend(describe_shrinking(shrunk, began));
     }
-    // An empty line and the summary follow. The summary may take two rows.
-    let screen = session.screen().above(&end).above("\n\n\n");
-    let steps = steps::listed(&run, screen.width);
-    let text = format!("\n{steps}\n{}{end}", failure.screen(console.colors, screen));
+    // The summary follows, and may take two rows.
+    let screen = session.screen().above("\n\n");
+    let failure = Failure { step: step.as_ref(), ..Failure::new(&selected, &run) };
+    let diagnosis = failure.report(screen.width).diagnosis;
+    let notes = draw_sections(&notes, screen.width);
+    let text = format!("\n{notes}\n{}", failure.screen(&diagnosis, console.colors, screen));
     let shortest = &mut test.failures[0].shortest;
     (shortest.again, shortest.files, shortest.scenario) = (again, run.files, shrunk);
-    Ok(text + "\n")
+    Ok(text)
 }
 
 /// Returns the scenario with a comment that says what it found.
@@ -205,18 +208,20 @@ fn text_to_keep(run: &Run, shrunk: &ShrunkScenario) -> String {
     format!("# The hunt found: {}\n{}", crate::text::printable(&what), shrunk.text)
 }
 
-fn describe_shrinking(shrunk: &ShrunkScenario, began: Instant, width: usize) -> String {
+fn describe_shrinking(shrunk: &ShrunkScenario, began: Instant) -> [Section; 2] {
     let ShrunkScenario { steps, original_steps, failed_seeds, tried_seeds, is_minimal, .. } =
         shrunk;
-    let mut lines = Lines::new(width);
-    let (from, seconds) = (counted(original_steps, "action"), began.elapsed().as_secs_f64());
+    let from = counted(original_steps, "action");
+    let seconds = began.elapsed().as_secs_f64();
     let early = if *is_minimal { "" } else { "; the search ended early" };
-    lines.add("shrunk", &format!("from {from} to {steps} in {seconds:.1} s{early}"));
+    let mut keep = String::from("this saves it as a test:");
     if *tried_seeds > 0 {
-        lines.add("fails", &format!("in {failed_seeds} of {}", counted(tried_seeds, "seed")));
+        keep = format!("it fails in {failed_seeds} of {}; {keep}", counted(tried_seeds, "seed"));
     }
-    lines.command("keep", &format!("{MAKE} keep NAME=my-bug"));
-    lines.text()
+    [
+        Section::new(format!("shrunk from {from} to {steps} in {seconds:.1} s{early}")),
+        Section::new(keep).with_text_to_copy(format!("{MAKE} keep NAME=my-bug")),
+    ]
 }
 
 /// Notes that the hunts passed. Returns a line that says how to continue with other scenarios.

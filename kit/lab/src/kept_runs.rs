@@ -5,9 +5,13 @@ use crate::run::artifacts::Artifacts;
 use crate::run::artifacts::RunId;
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::Interrupt;
-use course::MAKE;
-use std::fs;
+use crate::run::unit_tests::FailedStep;
+use crate::sources::save_times;
+use course::{MAKE, root};
 use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+const ADVISED_STEP_FILE: &str = "advised-step.json";
 
 /// Returns the folder in which the runner keeps the files of runs.
 pub fn folder() -> Result<PathBuf, CommandError> {
@@ -44,8 +48,30 @@ pub fn latest_test_and_run() -> Option<(String, String)> {
 
 pub fn latest() -> Result<PathBuf, CommandError> {
     let latest = Artifacts::latest_in(&folder()?);
+    if let Some(FailedStep { part, number, .. }) = advised_step() {
+        let hint = format!("{MAKE} hint shows its hints");
+        let step = format!("a unit test of {part}, step {number}");
+        return Err(
+            format!("the last diagnosis is about {step}, which keeps no run; {hint}").into()
+        );
+    }
     let nothing = course::translated(&format!(
         "there is no failure to show: run tests first, as in {MAKE} sim-2A"
     ));
     if latest.exists() { Ok(latest) } else { Err(nothing.into()) }
+}
+
+/// Makes a step test the subject of commands without arguments, until another run is kept.
+pub fn set_advised_step(artifacts: &Artifacts, step: &FailedStep) -> io::Result<()> {
+    artifacts.forget_latest();
+    fs::write(artifacts.root.join(ADVISED_STEP_FILE), serde_json::to_vec(step)?)
+}
+
+/// Returns the step test that the last diagnosis was about, unless the code has changed since.
+pub fn advised_step() -> Option<FailedStep> {
+    let folder = folder().ok().filter(|folder| !Artifacts::latest_in(folder).exists())?;
+    let file = folder.join(ADVISED_STEP_FILE);
+    let written = file.metadata().ok()?.modified().ok()?;
+    let is_current = save_times(root()).iter().all(|(saved, _)| *saved <= written);
+    serde_json::from_slice(&fs::read(file).ok()?).ok().filter(|_| is_current)
 }

@@ -8,8 +8,11 @@ use crate::findings::{KeptRun, run_in};
 use crate::language::say;
 use crate::other_programs::Program;
 use crate::picture::{commentary, page_of, write};
+use crate::report::color::Colors;
+use crate::report::diagnosis::{Diagnosis, Label, Section, draw_sections};
+use crate::report::failure::rest_of_message;
+use crate::report::screen::Screen;
 use crate::run::origin::Origin;
-use crate::text::wrapped;
 use crate::{step_notes, user_files};
 use course::{CauseId, Course, Run, RunVerdict, Statement, root};
 use film::Sequel;
@@ -82,24 +85,33 @@ fn complete_film(
     }
     let wrong_read = picture.commentary.lesson.as_ref().and_then(|_| picture.wrong_read());
     let answers = match wrong_read {
-        Some(sentence) => format!("        {sentence}\n"),
+        Some(sentence) => Some(Section::new(sentence)),
         None => wrong_answers(played_on.as_ref().unwrap_or(run)),
     };
-    eprint!("{}", summary_of_film(picture, origin, run, &answers));
+    eprint!("{}", summary_of_film(picture, origin, run, answers));
     Ok(())
 }
 
 /// Says how a film ends, because the terminal may have no browser.
-fn summary_of_film(picture: &Picture, origin: &Origin, run: &Run, answers: &str) -> String {
+fn summary_of_film(
+    picture: &Picture,
+    origin: &Origin,
+    run: &Run,
+    answers: Option<Section>,
+) -> String {
     let mut text = format!("{}  {}, seed {}\n", run.word(), origin.test.name, run.seed);
     let commentary = &picture.commentary;
-    let harm = commentary.harm.as_ref().map(|harm| &harm.what);
-    let what = commentary.what.as_ref().or(commentary.lesson.as_ref().map(|it| &it.outcome));
-    for (label, words) in [("  what  ", what), ("  harm  ", harm)] {
-        let lines = words.into_iter().flat_map(|it| wrapped(it, 80, [label, "        "]));
-        text.extend(lines.map(|line| line + "\n"));
+    let screen = Screen::new(80, None);
+    if let Some(what) = &commentary.what {
+        let mut diagnosis = Diagnosis::new(what);
+        diagnosis.sections.extend(answers);
+        if let Some(harm) = &commentary.harm {
+            diagnosis.remark(Label::Harm, &harm.what);
+        }
+        text += &diagnosis.draw(Colors::plain(), screen);
+    } else if let Some(lesson) = &commentary.lesson {
+        text += &draw_sections(&[Section::new(&lesson.outcome)], screen.width);
     }
-    text += answers;
     text + &say!(
         "Open this page in a browser, and press Play:\n",
         "在浏览器里打开这个页面，然后按 Play：\n"
@@ -107,11 +119,8 @@ fn summary_of_film(picture: &Picture, origin: &Origin, run: &Run, answers: &str)
 }
 
 /// Returns the checker's lines with the values that the clients got, if they are not linearizable.
-fn wrong_answers(run: &Run) -> String {
-    let failure = run.failed_at.as_ref().filter(|_| run.failure_cause().is(CauseId::Linearizable));
-    let lines = failure.into_iter().flat_map(|failure| failure.shown_by.lines());
-    let rows = lines.flat_map(|line| wrapped(&commentary::shortened(line), 80, ["  ", "      "]));
-    rows.map(|row| row + "\n").collect()
+fn wrong_answers(run: &Run) -> Option<Section> {
+    rest_of_message(run).filter(|_| run.failure_cause().is(CauseId::Linearizable))
 }
 
 /// Replaces the events of a failed scenario with those of its film, if the film shows a harm.

@@ -8,12 +8,14 @@ mod recorded;
 pub use recorded::replay_and_keep;
 
 use crate::arguments::TestArguments;
+use crate::diagnose::Inquiry;
 use crate::exit::{CommandError, Exit};
 use crate::kept_runs;
 use crate::progress::Progress;
 use crate::report::color::Colors;
 use crate::report::console::Console;
-use crate::report::failure::Failure;
+use crate::report::diagnosis::{Section, draw_sections};
+use crate::report::failure::{Failure, Report};
 use crate::report::json::TestReportJson;
 use crate::report::json_file::open_json;
 use crate::report::{one_run, steps, terminal, unsafe_step};
@@ -26,7 +28,7 @@ use crate::run::simulate::LoggedRun;
 use crate::select::{SelectedTest, check_known, select};
 use crate::session::Session;
 use crate::test::test;
-use crate::text::{after, counted, labelled, short, without_controls};
+use crate::text::{after, counted, short, without_controls};
 use course::{
     ChoicesFile, ChoicesHeader, Course, MAKE, Mode, RecordFile, Run, RunVerdict, SeedLog, Seeds,
     TestRequest,
@@ -168,8 +170,8 @@ impl Replay<'_> {
         (run.files, run.number, run.needs_choices) = (Some(kept), 1, is_smaller);
         let followed = runner.request.follow.as_deref().and_then(|it| ChoicesFile::read(it).ok());
         let origin = |it: ChoicesFile| origin_lines(&it.header.kit, it.header.processor.as_deref());
-        let versions = followed.map(origin).unwrap_or_default();
-        let summary = final_summary(&run, earlier_hash) + &versions;
+        let mut notes = final_summary(&run, earlier_hash);
+        notes.extend(followed.map(origin).unwrap_or_default());
         let is_whole = runner.request.log_filter.is_some();
         let log = run.files.as_deref().map(|kept| log_to_print(&kept.join(LOG_FILE), is_whole));
         let text = match run.verdict {
@@ -179,23 +181,20 @@ impl Replay<'_> {
                     run.files.as_ref().filter(|_| unsafe_step::is_sought_in(self.selected.part));
                 let warning =
                     kept.and_then(|kept| unsafe_step::warning(&kept.join(trace::file::NAME)));
+                notes.extend(before.and_then(|run| earlier_failure_note(name, &run)));
+                let screen = terminal::screen_of_failure();
                 one_run::passed_lines(&run)
-                    + &warning.map_or_else(String::new, |lines| lines.text())
-                    + &before.map_or_else(String::new, |run| earlier_failure_note(name, &run))
+                    + &draw_sections(&notes, terminal::width())
+                    + &warning.map_or_else(String::new, |it| it.draw(Colors::for_stdout(), screen))
             }
             _ => {
-                if profile != Profile::Debugger {
-                    run.race = runner.find_race(&self.selected, &run, profile);
-                }
-                let step = self.session.failed_step(&built, self.selected.part, &run);
-                let step = step.as_ref();
-                let failure = Failure { selected: &self.selected, run: &run, also: &[], step };
-                failure.whole(Colors::for_stdout(), terminal::width())
+                let inquiry =
+                    Inquiry { session: self.session, built: &built, selected: &self.selected };
+                whole_report(&inquiry, &mut run, notes)
             }
         };
-        let text = log.unwrap_or_default() + &text + &summary;
         results.add(0, run);
-        Ok(text + &self.debugger_commands(&runner)?)
+        Ok(log.unwrap_or_default() + &text + &self.debugger_commands(&runner)?)
     }
 
     /// Returns the command lines for two debuggers if `BACKEND=threads` is set, or else nothing.
@@ -207,6 +206,23 @@ impl Replay<'_> {
         let request = TestRequest { seeds, only_last: true, ..runner.request.clone() };
         Ok(debugger_commands(&runner.process(&self.selected, request)?))
     }
+}
+
+/// Returns the details of a failure with these notes, and then its diagnosis.
+fn whole_report(inquiry: &Inquiry, run: &mut Run, notes: Vec<Section>) -> String {
+    // The build for a debugger is too slow for a search.
+    let step = match inquiry.built.profile {
+        Profile::Debugger => None,
+        _ => inquiry.examine(run).0,
+    };
+    let failure = Failure { step: step.as_ref(), ..Failure::new(inquiry.selected, run) };
+    let screen = terminal::screen_of_failure();
+    let Report { mut diagnosis, mut details } = failure.report(screen.width);
+    // The user has just typed that command.
+    diagnosis.again = None;
+    details.extend(notes);
+    let details = draw_sections(&details, terminal::width());
+    format!("{details}\n{}", failure.screen(&diagnosis, Colors::for_stdout(), screen))
 }
 
 fn debugger_commands(process: &TestProcess) -> String {
@@ -226,6 +242,9 @@ pub fn with_choices(
     }
     let Some(file) = &arguments.choices else {
         return match arguments.selectors.is_empty() {
+            true if kept_runs::advised_step().is_some() => {
+                kept_runs::latest().map(|_| (arguments, None))
+            }
             true => Err(no_failure_error()),
             false => Ok((arguments, None)),
         };
@@ -278,18 +297,19 @@ fn stored_scenario(choices: &Path, header: &ChoicesHeader) -> Result<PathBuf, Co
 
 /// Says how the kit and the processor that wrote a record differ from these. Either may be the
 /// reason why a replay goes another way.
-fn origin_lines(kit: &str, processor: Option<&str>) -> String {
-    let mut lines = String::new();
+fn origin_lines(kit: &str, processor: Option<&str>) -> Vec<Section> {
+    let mut notes = Vec::new();
     let ours = course::version();
     if kit != ours {
-        lines += &labelled("version", &format!("the record is of {kit}, and this kit is {ours}"));
+        notes.push(Section::new(format!("the record is of {kit}, and this kit is {ours}")));
     }
     if let Some(other) = processor.filter(|it| *it != ARCH) {
-        lines +=
-            &labelled("machine", &format!("the record is of {other}, and this is {ARCH}, where"));
-        lines += &labelled("", "a large HashMap or HashSet has another order; a BTreeMap has not");
+        notes.push(Section::new(format!(
+            "the record is of {other}, and this is {ARCH}, where a large HashMap or HashSet has \
+             another order; a BTreeMap has not"
+        )));
     }
-    lines
+    notes
 }
 
 /// Returns the test and the seed of the last failure, if it happened on real threads. If `words`
@@ -335,20 +355,18 @@ fn read_outcome(outcome: &Path) -> Option<Run> {
 }
 
 /// Says how a run failed before, if it did, now that it passes.
-fn earlier_failure_note(test: &str, before: &Run) -> String {
-    if !before.is_reported() {
-        return String::new();
-    }
-    let others = format!("passes; {MAKE} sim TEST={test} tries other seeds");
-    labelled("before", &before.in_brief()) + &labelled("now", &others)
+fn earlier_failure_note(test: &str, before: &Run) -> Option<Section> {
+    let failure = before.in_brief();
+    let text = format!("this run passes now, but failed before ({failure}); to try other seeds:");
+    let note = Section::new(text).with_text_to_copy(format!("{MAKE} sim TEST={test}"));
+    before.is_reported().then_some(note)
 }
 
-/// Returns the lines after the result: when the run ended, whether it behaved like the previous
-/// run, and where the log is.
-fn final_summary(run: &Run, earlier: Option<u64>) -> String {
-    let mut text = String::new();
+/// Says when the run ended, whether it behaved like the previous run, and where the log is.
+fn final_summary(run: &Run, earlier: Option<u64>) -> Vec<Section> {
+    let mut notes = Vec::new();
     if let (Some(after), RunVerdict::Pass) = (run.simulated.as_ref().and_then(after), run.verdict) {
-        text += &labelled("after", &after);
+        notes.push(Section::new(format!("it passed after {after}")));
     }
     if let Some(hash) = run.hash() {
         let same = match earlier {
@@ -361,18 +379,19 @@ fn final_summary(run: &Run, earlier: Option<u64>) -> String {
                  changed; if not, CHECK=determinism shows where two runs differ"
             ),
         };
-        text += &labelled("hash", &format!("{hash:016x}{same}"));
+        notes.push(Section::new(format!("hash {hash:016x}{same}")));
     }
     if let Some(followed) = run.simulated.as_ref().and_then(|it| it.followed.as_ref()) {
-        text += &labelled("record", followed);
+        notes.push(Section::new(format!("the record: {followed}")));
     }
-    let Some(directory) = &run.files else { return text };
-    let log = directory.join(LOG_FILE);
-    // The report of a failure already names the files.
-    if run.verdict == RunVerdict::Pass {
-        text += &labelled("log", &short(&log).display().to_string());
-    }
-    text
+    notes.extend(log_note(run));
+    notes
+}
+
+/// Names the log of a run that has passed. The report of a failure names all its files.
+fn log_note(run: &Run) -> Option<Section> {
+    let folder = run.files.as_ref().filter(|_| run.verdict == RunVerdict::Pass)?;
+    Some(Section::new(format!("the log is in {}", short(&folder.join(LOG_FILE)).display())))
 }
 
 /// Returns a log, or only its last lines if it is long and not wanted whole.

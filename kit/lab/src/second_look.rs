@@ -2,7 +2,7 @@
 //! step tests and on the shortest stages of a finish.
 //!
 //! What it finds is advice. It begins when the verdict is printed and the JSON is written, and it
-//! changes neither the exit code, nor the learner's progress, nor the kept runs.
+//! changes neither the exit code nor the learner's progress.
 //!
 //! It blames no solution that `lab finish` accepts, because it runs only tests and seeds that a
 //! finish runs too. It also drops each failure that may be due to the machine or to chance.
@@ -14,7 +14,9 @@ mod stages;
 
 use crate::arguments::TestArguments;
 use crate::exit::{CommandError, Exit};
+use crate::kept_runs;
 use crate::report::console::Console;
+use crate::run::artifacts::Artifacts;
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::{Interrupt, was_interrupted};
 use crate::run::profile::{Profile, is_appeal, is_grading};
@@ -25,6 +27,7 @@ use crate::test::{test, test_selected};
 use course::{Course, Part};
 use look::{Look, inputs_of};
 use search::{Skipped, search};
+use std::path::Path;
 
 /// Runs the selected tests. If all pass, takes a second look at each part that has run completely.
 pub fn test_and_advise(
@@ -69,9 +72,10 @@ fn advise(
     common: &TestArguments,
 ) -> Result<Look, Skipped> {
     let target = Cargo::new(&Interrupt::default()).target_directory()?;
-    if let Some(look) = Look::read(&target, part).filter(|look| look.inputs == inputs) {
+    let earlier = Look::read(&target, part).filter(|look| look.inputs == inputs);
+    if let Some(look) = earlier.filter(Look::has_its_files) {
         if look.has_findings() || look.is_incomplete {
-            print(&advice::of(part, &look));
+            show(part, &look, &target);
         }
         return Ok(look);
     }
@@ -80,8 +84,21 @@ fn advise(
     check_is_still_wanted(part, inputs)?;
     let look = Look { inputs: inputs.to_owned(), ..look? };
     look.write(&target, part);
-    print(&advice::of(part, &look));
+    show(part, &look, &target);
     Ok(look)
+}
+
+/// Prints the advice. Commands without arguments then refer to its finding.
+fn show(part: &Part, look: &Look, target: &Path) {
+    print(&advice::of(part, look));
+    let Ok(artifacts) = Artifacts::open(target) else { return };
+    let kept = look.failed_run.as_ref().and_then(|run| run.files.as_ref());
+    // If this fails, those commands take an earlier failure.
+    let _ = match (kept, &look.steps.failed) {
+        (Some(kept), _) => artifacts.point_latest_at(kept),
+        (None, Some(step)) => kept_runs::set_advised_step(&artifacts, step),
+        (None, None) => Ok(()),
+    };
 }
 
 fn check_is_still_wanted(part: &Part, inputs: &str) -> Result<(), Skipped> {

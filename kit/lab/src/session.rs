@@ -15,15 +15,12 @@ use crate::run::artifacts::Artifacts;
 use crate::run::cargo::{Cargo, Executables};
 use crate::run::interrupt::Interrupt;
 use crate::run::origin;
-use crate::run::profile::{Profile, is_appeal, is_grading};
-use crate::run::results::Results;
+use crate::run::profile::Profile;
 use crate::run::runner::{Runner, draw_seed};
 use crate::run::schedule::default_jobs;
-use crate::run::unit_tests::FailedStep;
 use crate::run::verdict::TestLimits;
 use crate::select::{SelectedTest, check_all_in_part, runnable_in_processes, select};
-use crate::steps::test_steps;
-use course::{Course, Mode, Part, Run, Seeds, root};
+use course::{Course, Mode, Part, Seeds, root};
 use std::sync::Mutex;
 use std::thread::available_parallelism;
 use std::time::Duration;
@@ -163,41 +160,6 @@ impl<'s> Session<'s> {
             is_stress: false,
             cause_counts: Mutex::default(),
             replays: Mutex::default(),
-        }
-    }
-
-    /// After a graded test has failed, returns the earliest step of its crate whose unit test fails
-    /// too. If there is none, it tries the crates below.
-    pub fn failed_step(&self, built: &BuildOutput, part: &Part, run: &Run) -> Option<FailedStep> {
-        // The watch and a finish run the step tests before the graded ones.
-        let is_wanted = !self.arguments.is_stage && !is_grading() && !is_appeal();
-        let is_bug = run.verdict.is_failure() && run.open_task().is_none();
-        if !is_wanted || !is_bug || part.is_beyond() {
-            return None;
-        }
-        // The first failure may have stopped the other runs.
-        self.interrupt.supervisor.resume();
-        let crates = part.student_crates().into_iter().rev();
-        let mut crates = crates.take_while(|_| self.interrupt.signal().is_none());
-        crates.find_map(|name| test_steps(name, part, &self.interrupt, &built.artifacts).failed)
-    }
-
-    /// Examines the failure that is reported in full. A simulated one gets its log here if it has
-    /// stopped the similar run that was getting one.
-    pub fn examine(&self, built: &BuildOutput, results: &mut Results, failure: &Run) {
-        for test in &mut results.tests {
-            let selected = *test.selected();
-            if let Some(run) = test.runs.iter_mut().find(|run| *run == failure) {
-                // The first failure may have stopped the other runs.
-                self.interrupt.supervisor.resume();
-                let runner = self.runner(built);
-                if self.arguments.first && run.simulated.is_some() && run.files.is_none() {
-                    runner.keep_full_log(&selected, run);
-                }
-                runner.examine(&selected, run, built.profile);
-                run.race = runner.find_race(&selected, run, built.profile);
-                return;
-            }
         }
     }
 }

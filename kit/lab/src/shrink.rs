@@ -5,11 +5,12 @@
 mod target;
 
 use crate::arguments::TestArguments;
+use crate::diagnose::Inquiry;
 use crate::exit::{CommandError, Exit};
 use crate::replay::{SHRUNK_FILE, matching_kept_choices};
 use crate::report::console::Console;
-use crate::report::failure::{Failure, Lines};
-use crate::report::terminal;
+use crate::report::diagnosis::{Section, draw_sections};
+use crate::report::failure::Failure;
 use crate::run::artifacts::{CHOICES_FILE, RunFiles, RunId};
 use crate::run::profile::Profile;
 use crate::run::runner::Runner;
@@ -97,13 +98,13 @@ impl ShrinkSearch<'_> {
 
     /// Adds its race to a run. Without one, returns how the search has ended.
     fn find_race(&self, run: &mut Run) -> Option<&'static str> {
-        const UNFINISHED: &str = "the search for a race did not finish";
+        const UNFINISHED: &str = "the search for a race has proved nothing";
         eprintln!("checking whether the failure needs a paused thread");
         let runner = self.session.runner(self.built);
         match runner.find_race_thoroughly(&self.selected, run, self.built.profile) {
             Some(RaceSearch::Unfinished) => Some(UNFINISHED),
             None if self.session.interrupt.signal().is_some() => Some(UNFINISHED),
-            None => Some("found no evidence of a race, which does not rule one out"),
+            None => Some("the kit found no evidence of a race, which does not rule one out"),
             found => {
                 run.race = found;
                 None
@@ -169,28 +170,29 @@ impl ShrinkSearch<'_> {
 
     /// Reports the failure of the smaller run, then how that run differs from the original.
     fn report(&self, smaller: &Run, shrunk: &ShrinkResult, on_race: Option<&str>) -> String {
-        let (selected, width) = (&self.selected, terminal::width());
-        let failure = Failure { selected, run: smaller, also: &[], step: None };
-        let mut lines = Lines::new(width);
-        lines.add("smaller", &describe_reduction(&shrunk.from, &shrunk.to));
-        if shrunk.to.seed != self.seed {
-            lines.add("", &format!("with seed {} instead of {}", shrunk.to.seed, self.seed));
+        let ShrinkSearch { session, built, selected, seed } = self;
+        let mut reduction = describe_reduction(&shrunk.from, &shrunk.to);
+        if shrunk.to.seed != *seed {
+            reduction += &format!(", with seed {} instead of {seed}", shrunk.to.seed);
         }
-        for (number, choice) in shrunk.schedule.iter().take(MAX_PRINTED_CHOICES).enumerate() {
-            lines.add(if number == 0 { "schedule" } else { "" }, choice);
+        let mut notes = vec![Section::new(reduction)];
+        if !shrunk.schedule.is_empty() {
+            let mut choices = Section::new("these choices of the scheduler remain:")
+                .with_lines(shrunk.schedule.iter().take(MAX_PRINTED_CHOICES));
+            if shrunk.schedule.len() > MAX_PRINTED_CHOICES {
+                choices.add("", format!("... and more, in {SHRUNK_FILE}"));
+            }
+            notes.push(choices);
         }
-        if shrunk.schedule.len() > MAX_PRINTED_CHOICES {
-            lines.add("", &format!("... and more, in {SHRUNK_FILE}"));
-        }
-        if let Some(passes) = passing_run_line(shrunk) {
-            lines.add("passes", &passes);
-        }
-        if let Some(text) = on_race {
-            lines.add("pauses", text);
-        }
-        let screen = terminal::screen_of_failure();
+        notes.extend(passing_run_line(shrunk).map(Section::new));
+        notes.extend(on_race.map(Section::new));
+        let step = Inquiry { session, built, selected }.failed_step();
+        let failure = Failure { step: step.as_ref(), ..Failure::new(selected, smaller) };
+        let screen = session.screen();
+        let diagnosis = failure.report(screen.width).diagnosis;
         // The schedule may be long, so it comes first.
-        format!("{}\n{}", lines.text(), failure.screen(Console::open().colors, screen))
+        let notes = draw_sections(&notes, screen.width);
+        format!("{notes}\n{}", failure.screen(&diagnosis, Console::open().colors, screen))
     }
 }
 
@@ -239,7 +241,7 @@ fn describe_reduction(from: &RunSize, to: &RunSize) -> String {
     if parts.is_empty() {
         return String::from("no smaller run was found");
     }
-    parts.join(", ")
+    format!("the test fails {}", parts.join(", "))
 }
 
 fn reduction_phrase(what: &str, from: usize, to: usize) -> Option<String> {
@@ -258,5 +260,7 @@ fn passing_run_line(shrunk: &ShrinkResult) -> Option<String> {
     };
     let event = parting.event;
     let at = parting.parts_at;
-    Some(format!("{which}: the runs differ from {at:.6} s on, event {event} ({PASSING_FILE})"))
+    Some(format!(
+        "it passes {which}: the runs differ from {at:.6} s on, event {event} ({PASSING_FILE})"
+    ))
 }

@@ -1,5 +1,5 @@
-//! Some faults only restate the rule that the test has found broken. The report has that in `what`,
-//! so `wrong` says what only the view knows.
+//! Some faults only restate the rule that the test has found broken. The failure's message says
+//! that, so the finding says what only the view knows.
 
 use super::words::{self, Words};
 use crate::{Sentence, sentence};

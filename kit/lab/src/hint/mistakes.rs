@@ -1,8 +1,10 @@
 //! The third level of a hint: the findings of the last failure, then the symptoms that fit it.
 
 use super::paragraph;
-use crate::findings;
 use crate::guide::{Page, strip_markdown};
+use crate::report::diagnosis::draw_sections;
+use crate::report::finding::section;
+use crate::report::terminal;
 use course::Hint;
 use explain::catalogue::{Catalogue, Symptom};
 use explain::{Finding, Kind, Language, Possibility};
@@ -29,8 +31,8 @@ pub fn explain(
     }
     if blocks.is_empty() {
         let none = language.choose(
-            "The guide lists no mistake for this failure. Start with `what` in the report.",
-            "指南里没有与这次失败对应的错误。请从报告的 `what` 读起。",
+            "The guide lists no mistake for this failure. Start with the headline of its diagnosis.",
+            "指南里没有与这次失败对应的错误。请从诊断的标题读起。",
         );
         blocks.push(paragraph("", none));
     }
@@ -69,11 +71,7 @@ pub fn all(page: &Page, language: Language) -> String {
 }
 
 fn format_finding(finding: &Finding, pages: &[Page], language: Language) -> String {
-    let label = findings::label(finding, language).unwrap_or_default();
-    let mut text = labelled(label, &[findings::seen(finding, language)]);
-    for (label, row) in findings::details(&Vec::from_iter(&finding.details), language, 0) {
-        text += &labelled(&label, &[row]);
-    }
+    let text = draw_sections(&[section(finding, language)], terminal::width().min(100));
     text + &format_mistakes(&finding.mistakes, pages, language)
 }
 

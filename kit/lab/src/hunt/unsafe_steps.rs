@@ -1,7 +1,9 @@
 //! Looks for an unsafe step in scenarios that have passed. Such a step often needs thousands of
 //! scenarios to do harm. These runs are separate from the hunt's, so they change no verdict.
 
-use crate::report::unsafe_step;
+use crate::report::color::Colors;
+use crate::report::{terminal, unsafe_step};
+use crate::run::artifacts::RunId;
 use crate::run::reproduce::command_to_simulate;
 use crate::run::runner::Runner;
 use crate::select::SelectedTest;
@@ -32,12 +34,14 @@ pub fn warning(runner: &Runner, selected: &SelectedTest, passed: Range<u64>) -> 
     let seeds = format!("{}..{}", passed.start, passed.start + count).parse().ok();
     let Some(seed) = first_suspect(runner, selected, seeds)? else { return Ok(String::new()) };
     let logged = runner.simulate_with_log(selected, Seeds::one(seed))?;
-    let events = logged.as_ref().map(|logged| logged.files.file(trace::file::NAME));
-    let Some(mut lines) = events.and_then(|events| unsafe_step::warning(&events)) else {
+    let Some(logged) = logged else { return Ok(String::new()) };
+    let Some(mut diagnosis) = unsafe_step::warning(&logged.files.file(trace::file::NAME)) else {
         return Ok(String::new());
     };
-    lines.command("again", &command_to_simulate(selected, seed));
-    Ok(lines.text())
+    // Commands without arguments take the run of the last diagnosis.
+    runner.artifacts.replace(logged.files, &RunId::simulated(&selected.test.name, seed))?;
+    diagnosis.again = Some(command_to_simulate(selected, seed));
+    Ok(diagnosis.draw(Colors::for_stdout(), terminal::screen_of_failure()))
 }
 
 /// Returns the first seed with an unsafe step, or without a usable view.

@@ -1,10 +1,13 @@
 //! Describes the progress through the steps of a part, and the step that needs work.
 
-use super::{INDENT, line, paragraph};
+use super::{line, paragraph};
 use crate::guide::{Page, title_of_step, words_of_step};
 use crate::language::{language_of_user, say};
 use crate::position::{Need, Position, Steps, note_on_own_threads};
-use crate::report::terminal;
+use crate::report::color::Colors;
+use crate::report::diagnosis::Diagnosis;
+use crate::report::screen::Screen;
+use crate::report::{failed_step, terminal};
 use crate::run::unit_tests::UnitFailure;
 use crate::steps::{Verdict, judged_by};
 use crate::tasks::Task;
@@ -70,7 +73,8 @@ pub fn describe(steps: &Steps, number: usize) -> String {
     text + &match &verdicts[number - 1] {
         Verdict::Fails(failure) => {
             let note = note_on_own_threads(part, language_of_user());
-            note.map_or(String::new(), |note| paragraph("note", note)) + &describe_failure(failure)
+            note.map_or(String::new(), |note| paragraph("note", note))
+                + &describe_failure(part, number, failure)
         }
         _ => tasks(&step.tasks),
     }
@@ -150,20 +154,8 @@ pub fn tasks(tasks: &[Task]) -> String {
     text
 }
 
-pub fn describe_failure(failure: &UnitFailure) -> String {
-    let name = failure.test.trim_start_matches("steps::");
-    let mut text = paragraph("test", &say!("{name} fails:", "{name} 失败："));
-    for row in failure.message(terminal::width().min(100).saturating_sub(INDENT.len())) {
-        text += &line("", &row);
-    }
-    for (number, line) in failure.printed.iter().enumerate() {
-        text += &paragraph(if number == 0 { "print" } else { "" }, &printable(line));
-    }
-    text += &line("again", &format!("cargo test -p {} {name}", failure.package));
-    let note = say!(
-        "The cause may also be in another step. Change the test only if you have changed the \
-         given design.",
-        "原因也可能在别的步骤里。只有当你改动了给定的设计时，才修改这个测试。"
-    );
-    text + &paragraph("note", &note)
+/// Returns the diagnosis of a step test. A learner who sees it is offered the hints anyway.
+pub fn describe_failure(part: &Part, number: usize, failure: &UnitFailure) -> String {
+    let diagnosis = Diagnosis { next: None, ..failed_step::diagnose(&part.name, number, failure) };
+    diagnosis.draw(Colors::for_stdout(), Screen::new(terminal::width().min(100), None))
 }

@@ -1,12 +1,12 @@
 //! Gives a picture the sentences of its report, and the comments of its scenario.
 
 use super::captions;
-use crate::findings::{label, seen};
+use crate::findings::seen;
 use crate::language::language_of_user;
 use crate::run::origin::Origin;
 use crate::text::printable_up_to;
 use course::{Run, RunVerdict, Statement};
-use explain::{Finding, Kind};
+use explain::{Finding, Kind, Language};
 use viewer::Commentary;
 
 const MAX_CHARACTERS: usize = 600;
@@ -34,7 +34,7 @@ pub fn of(origin: Option<&Origin>, run: &Run, findings: &[Finding]) -> Commentar
         Kind::Hunch | Kind::Suspect | Kind::Note => false,
     };
     for finding in findings.iter().filter(is_shown) {
-        let label = label(finding, language).unwrap_or_default().to_owned();
+        let label = label(finding.kind, language).to_owned();
         commentary.report.push((label, shortened(&seen(finding, language)), None));
         for detail in &finding.details {
             let place = detail.place.as_ref().map(ToString::to_string).unwrap_or_default();
@@ -43,6 +43,17 @@ pub fn of(origin: Option<&Origin>, run: &Run, findings: &[Finding]) -> Commentar
         }
     }
     commentary
+}
+
+fn label(kind: Kind, language: Language) -> &'static str {
+    match kind {
+        Kind::Wrong => language.choose("wrong", "错误"),
+        Kind::Slow => language.choose("slow", "缓慢"),
+        Kind::Stuck => language.choose("stuck", "停滞"),
+        Kind::Repeating => language.choose("repeats", "重复"),
+        Kind::Story => language.choose("story", "经过"),
+        _ => language.choose("clue", "线索"),
+    }
 }
 
 pub fn shortened(text: &str) -> String {

@@ -1,11 +1,11 @@
 //! `lab replay` for a run on real threads: follows its record.
 
-use super::{debugger_commands, log_to_print, origin_lines};
+use super::{debugger_commands, log_note, log_to_print, origin_lines, whole_report};
 use crate::arguments::TestArguments;
+use crate::diagnose::Inquiry;
 use crate::exit::{CommandError, Exit};
-use crate::report::color::Colors;
 use crate::report::console::Console;
-use crate::report::failure::Failure;
+use crate::report::diagnosis::{Section, draw_sections};
 use crate::report::json::TestReportJson;
 use crate::report::json_file::open_json;
 use crate::report::{one_run, terminal};
@@ -15,7 +15,6 @@ use crate::run::results::Results;
 use crate::run::simulate::LoggedRun;
 use crate::select::{SelectedTest, check_known, select};
 use crate::session::{BuildOutput, Session};
-use crate::text::{labelled, short};
 use course::{Course, Mode, RecordFile, RecordHeader, Run, RunRecord, RunVerdict, Seeds};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -52,6 +51,7 @@ pub fn replay_and_keep(
     let session = Session::begin(&arguments, select(course, &arguments.selectors)?)?;
     let built = session.build(session.profile())?;
     let versions = origin_lines(&header.kit, header.processor.as_deref());
+    let versions = draw_sections(&versions, terminal::width());
     let replayed = Replay { session, record, header }.follow(&built)?;
     let (run, _) = replayed.ok_or(String::from("the replay was stopped"))?;
     let problem = format!("{}\n{versions}", run.what.unwrap_or_default());
@@ -106,30 +106,25 @@ impl Replay<'_> {
         let profile = if is_for_debugger { Profile::Debugger } else { self.session.profile() };
         let built = self.session.build(profile)?;
         let Some((mut run, log)) = self.follow(&built)? else { return Ok(String::new()) };
-        let runner = self.session.runner(&built);
-        if run.verdict.is_failure() && run.open_task().is_none() && !is_for_debugger {
-            run.seed_search = runner.search_seed(self.selected(), &run, profile);
-            run.race = runner.find_race(self.selected(), &run, profile);
-        }
-        let mut last = match run.verdict.is_telling() {
-            true => labelled("record", "followed to its end: this is the same run"),
+        let mut notes = match run.verdict.is_telling() {
+            true => vec![Section::new("the record was followed to its end: this is the same run")],
             false => origin_lines(&self.header.kit, self.header.processor.as_deref()),
         };
-        if is_for_debugger {
-            let request = runner.request_to_follow(self.record, &self.header)?;
-            last += &debugger_commands(&runner.process(self.selected(), request)?);
-        }
-        let step = self.session.failed_step(&built, self.selected().part, &run);
-        let report = match (run.verdict, &run.files) {
-            (RunVerdict::Pass, Some(files)) => {
-                let log = short(&files.join(LOG_FILE)).display().to_string();
-                one_run::passed_lines(&run) + &labelled("log", &log)
-            }
-            _ => Failure { selected: self.selected(), run: &run, also: &[], step: step.as_ref() }
-                .whole(Colors::for_stdout(), terminal::width()),
+        notes.extend(log_note(&run));
+        let mut text = if run.verdict == RunVerdict::Pass {
+            one_run::passed_lines(&run) + &draw_sections(&notes, terminal::width())
+        } else {
+            let inquiry =
+                Inquiry { session: &self.session, built: &built, selected: self.selected() };
+            whole_report(&inquiry, &mut run, notes)
         };
+        if is_for_debugger {
+            let runner = self.session.runner(&built);
+            let request = runner.request_to_follow(self.record, &self.header)?;
+            text += &debugger_commands(&runner.process(self.selected(), request)?);
+        }
         results.add(0, run);
-        Ok(log + &report + &last)
+        Ok(log + &text)
     }
 
     /// Replays the record, and keeps the files unless the replay departs. Also returns the log to

@@ -25,6 +25,10 @@ impl Colors {
         Colors { is_enabled: use_colors() }
     }
 
+    pub fn is_enabled(self) -> bool {
+        self.is_enabled
+    }
+
     pub fn word(self, run: &Run) -> String {
         self.paint(run.verdict, run.word())
     }

@@ -48,6 +48,29 @@ struct LiveDisplay {
     running: SortedMap<(u32, usize), (Instant, ProgressBar)>,
 }
 
+/// A line that says what the runner is doing. Only a terminal shows it, until this is dropped.
+pub struct Status(Option<ChangedMode>);
+
+impl Status {
+    pub fn show(text: &str) -> Status {
+        let is_live = stdout().is_terminal() && stderr().is_terminal() && enable_escape_codes();
+        // A `^C` would stay on the screen.
+        let mode = is_live.then(hide_control_characters).flatten();
+        if mode.is_some() {
+            eprint!("{text} ");
+        }
+        Status(mode)
+    }
+}
+
+impl Drop for Status {
+    fn drop(&mut self) {
+        if self.0.is_some() {
+            eprint!("\r\x1b[K");
+        }
+    }
+}
+
 impl Console {
     /// Opens a console on the standard streams. It has a live display if standard output and
     /// standard error are terminals.

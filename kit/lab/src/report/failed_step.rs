@@ -1,67 +1,79 @@
-//! The rows about a failed step test, in a report and in the advice after a pass.
+//! The diagnosis of a failed step test, alone or as a part of the diagnosis of a run.
 
-use super::failure::Lines;
-use crate::run::unit_tests::FailedStep;
+use super::diagnosis::{Diagnosis, Label, Reason, Section};
+use crate::language::say;
+use crate::run::unit_tests::{FailedStep, StepMessage, UnitFailure};
+use crate::text::printable_up_to;
 use course::{MAKE, edition};
 
-/// Returns the rows of a report. They name neither a function nor the step's subject, because the
-/// test may also run the code of other steps.
-pub fn in_report(step: &FailedStep, width: usize) -> Lines {
-    let mut lines = Lines::new(width);
-    let steps = if step.later.is_some() { "these steps" } else { "that step" };
-    lines.add("step", &format!("{}; the cause may be outside {steps}", failed_tests(step, "")));
-    lines.command("", &command(step));
-    lines
+/// Beside the evidence of a run, each sentence of a step test gets at most this many characters.
+const MAX_CHARACTERS: usize = 300;
+
+/// Diagnoses a test of a step.
+pub fn diagnose(part: &str, number: usize, failure: &UnitFailure) -> Diagnosis {
+    let StepMessage { place, panicked_at, situation, lines, yours, expected, harm } =
+        failure.message();
+    let claim = failure.claim();
+    let mut diagnosis = Diagnosis::new(format!("{}: \"{claim}\"", fails(part, number)));
+    for (place, text) in lines {
+        diagnosis.quote(&place, Reason::Cause, text);
+    }
+    if let Some(place) = panicked_at {
+        diagnosis.quote(&place, Reason::Harm, say!("it panicked here", "在这里 panic"));
+    }
+    diagnosis.origin = place;
+    let mut situation = situation.into_iter();
+    let first = Section::new(situation.next().unwrap_or_default());
+    diagnosis.sections.push(first.with_lines(situation));
+    let values = [(Label::Yours, yours), (Label::Expected, expected), (Label::Harm, harm)];
+    let values = values.into_iter().filter_map(|(label, text)| Some((label, text?)));
+    diagnosis.remarks.push(values.collect());
+    if !failure.printed.is_empty() {
+        let heading = say!("your code printed:", "你的代码打印了：");
+        diagnosis.sections.push(Section::new(heading).with_lines(&failure.printed));
+    }
+    let caution = say!(
+        "the cause may be outside this step; change the test only if you have changed the given \
+         design",
+        "原因也可能在别的步骤里；只有当你改动了给定的设计时，才修改这个测试"
+    );
+    diagnosis.remark(Label::Note, caution);
+    diagnosis.again = Some(command(number, failure));
+    diagnosis.next = Some(format!("{MAKE} hint TEST={part} STEP={number}{}", edition().setting()));
+    diagnosis
 }
 
-/// Says which steps have a failed test. `remark` follows the first of them.
-fn failed_tests(step: &FailedStep, remark: &str) -> String {
-    let FailedStep { part, number, later, .. } = step;
-    let mut text = format!("a unit test of {part}, step {number} fails{remark}");
+/// Adds a step test to the diagnosis of a run. Its message is short and exact, so it comes first.
+pub fn add_to(diagnosis: &mut Diagnosis, step: &FailedStep) {
+    let FailedStep { part, number, failure, later } = step;
+    let StepMessage { situation, yours, expected, .. } = failure.message();
+    let failed = fails(part, *number);
+    let situation = situation.join(" ");
+    let text = say!(
+        "{failed} too; the cause may be outside that step. {situation}",
+        "另外，{failed}；原因也可能在别的步骤里。{situation}"
+    );
+    let remarks = [(Label::Step, Some(text)), (Label::Yours, yours), (Label::Expected, expected)];
+    let brief = |(label, text): (Label, Option<String>)| {
+        Some((label, printable_up_to(&text?, MAX_CHARACTERS).into_owned()))
+    };
+    diagnosis.remarks.insert(0, remarks.into_iter().filter_map(brief).collect());
     if let Some(later) = later {
-        text += &format!(", and so does one of {}, step {}", later.part, later.number);
+        let failed = fails(&later.part, later.number);
+        let claim = later.failure.claim();
+        let text = say!("{failed} too: \"{claim}\"", "另外，{failed}：\"{claim}\"");
+        diagnosis.remark(Label::Step, text);
     }
-    text
+}
+
+fn fails(part: &str, number: usize) -> String {
+    say!("a unit test of {part}, step {number} fails", "{part} 第 {number} 步的单元测试失败")
 }
 
 /// Returns the command that runs the tests of the step.
-fn command(step: &FailedStep) -> String {
-    let number = format!("step_{}_", step.number);
-    let name = step.failure.test.trim_start_matches("steps::");
-    let module = name.split(&number).next().unwrap_or_default();
-    format!("cargo test -p {} --lib {module}{number}", step.failure.package)
-}
-
-/// Returns all rows about the step, for a screen that has no report.
-pub fn in_full(step: &FailedStep, width: usize) -> Lines {
-    let FailedStep { part, number, title, failure, .. } = step;
-    let mut lines = Lines::new(width);
-    lines.add("step", &failed_tests(step, &format!(" ({title})")));
-    lines.command("test", failure.test.rsplit("::").next().unwrap_or_default());
-    let message = failure.message(lines.text_width());
-    for (position, line) in message.iter().enumerate() {
-        lines.command(if position == 0 { "what" } else { "" }, line);
-    }
-    lines.command("again", &command(step));
-    let setting = edition().setting();
-    lines.command("hint", &format!("{MAKE} hint TEST={part} STEP={number}{setting}"));
-    lines.add("note", "if your design differs on purpose, change or delete this test");
-    lines
-}
-
-#[test]
-fn a_report_does_not_name_the_step_as_the_cause() {
-    let step = |part: &str, number, later| FailedStep {
-        part: part.to_owned(),
-        number,
-        title: String::from("Votes and terms"),
-        failure: Default::default(),
-        later,
-    };
-    let one = in_report(&step("2A", 6, None), 80).text();
-    let row = "  step     a unit test of 2A, step 6 fails; the cause may be outside that step";
-    assert_eq!(one.lines().next(), Some(row));
-    assert_eq!(one.lines().count(), 2, "{one}");
-    let two = in_report(&step("2A", 6, Some(Box::new(step("2B", 3, None)))), 200).text();
-    assert!(two.contains("one of 2B, step 3; the cause may be outside these steps"), "{two}");
+pub fn command(number: usize, failure: &UnitFailure) -> String {
+    let step = format!("step_{number}_");
+    let name = failure.test.trim_start_matches("steps::");
+    let module = name.split(&step).next().unwrap_or_default();
+    format!("cargo test -p {} --lib {module}{step}", failure.package)
 }

@@ -1,37 +1,27 @@
-//! The report of a failure, in two forms. The screen has what happened, what was expected, the
-//! deciding evidence, where to look, and the next command. The whole report has everything. It
-//! begins with the details, because a terminal shows only the end of a long output.
+//! The report of a failed run. Its diagnosis says the cause on one screen, and its details contain
+//! every fact. The whole report begins with the details, because a terminal shows only the end of a
+//! long output.
 
-use crate::findings::is_long;
-use crate::picture;
+use crate::language::say;
 use crate::report::color::Colors;
+use crate::report::diagnosis::{Diagnosis, Label, Section, command_line, draw_sections};
 use crate::report::screen::Screen;
 use crate::report::{failed_step, steps};
-use crate::run::artifacts::{Artifacts, REPORT_FILE, add_to_report};
+use crate::run::artifacts::{Artifacts, add_to_report};
 use crate::run::profile::is_appeal;
-use crate::run::reproduce::{
-    command_to_reproduce, command_to_shrink, command_to_simulate, is_replayed,
-};
+use crate::run::reproduce::{command_to_reproduce, is_replayed};
 use crate::run::unit_tests::FailedStep;
 use crate::select::SelectedTest;
-use crate::text::{after, counted, short, typed};
-use conclusion::{Conclusion, Need};
-use course::{
-    LabKind, MAKE, Part, RaceSearch, Run, RunRecord, SeedSearch, Statement, seed_with_version,
-};
-use evidence::Evidence;
-use explain::Finding;
+use crate::text::counted;
+use course::{MAKE, RaceSearch, Run, edition};
+use explain::Kind;
 use explanation::Explanation;
 use labos::files::canonical;
-use lines::{Form, LABEL_WIDTH};
-use std::path::{Path, PathBuf};
-use trace::file;
+use std::path::Path;
 
-mod conclusion;
-mod evidence;
+mod cause;
+mod details;
 mod explanation;
-mod for_grade;
-mod lines;
 pub mod own_protocol;
 mod race;
 mod scene;
@@ -39,13 +29,13 @@ mod scene;
 mod tests;
 mod threads;
 
-pub use lines::Lines;
-
-/// The maximum number of lines of `what` on a screen.
-const MAX_WHAT_LINES: usize = 5;
+pub use cause::{add_wrong_step, rest_of_message};
 
 /// The maximum width of the heading. On a wider line, the seed at its end would be easy to miss.
 const MAX_HEADING_WIDTH: usize = 100;
+
+/// No sentence of a grade is wrapped, so that the grader finds each seed and path in one piece.
+const SCREEN_OF_GRADE: Screen = Screen { width: 4000, height: 60 };
 
 /// A run that did not pass, with the other tests that failed for the same reason.
 #[derive(Debug, Clone, Copy)]
@@ -58,105 +48,71 @@ pub struct Failure<'f> {
     pub step: Option<&'f FailedStep>,
 }
 
-/// The harness describes a server by its term and its log, which such a service lacks.
-fn is_service_without_raft(part: &Part) -> bool {
-    LabKind::of(part.in_course()) == Some(LabKind::Service)
-        && !part.student_crates().contains(&"raft")
+pub struct Report {
+    pub diagnosis: Diagnosis,
+    pub details: Vec<Section>,
 }
 
-impl Failure<'_> {
-    /// Returns as much of the report as fits on the screen, and adds the whole to the run's files.
-    /// Only commands and long words exceed the width.
-    pub fn screen(&self, colors: Colors, screen: Screen) -> String {
-        let heading = self.heading(colors, screen.width, true);
-        if let Some(text) = self.without_evidence(screen.width) {
-            return heading + &text;
+impl<'f> Failure<'f> {
+    pub fn new(selected: &'f SelectedTest<'f>, run: &'f Run) -> Failure<'f> {
+        Failure { selected, run, also: &[], step: None }
+    }
+
+    /// Explains the failure, and adds the whole report to the run's files. `width` is that of the
+    /// screen, on which no command may wrap.
+    pub fn report(&self, width: usize) -> Report {
+        let explanation = Explanation::of(self.run);
+        let mut diagnosis = cause::diagnose(&explanation, self.step);
+        self.add_context(&mut diagnosis);
+        // In the staff's clone, the commands would run the reference instead of the student's code.
+        if !is_appeal() {
+            self.add_commands(&mut diagnosis, width);
         }
-        let explanation = Explanation::of(self.run, screen.width);
-        let file = self.save(&self.whole_text(&explanation, screen.width), screen.width);
-        let form = Form { width: screen.width, is_screen: true };
-        let mut conclusion = self.conclusion(&explanation, form);
-        conclusion.add(Need::IfRoom, &self.other_tests(form));
-        self.add_commands(&mut conclusion, form);
-        conclusion.add(Need::Always, &self.more(file.as_deref(), screen.width));
-        let rows = conclusion.fitted(screen.above(&heading));
-        heading + &rows
+        let details = details::of(self, &explanation);
+        if let Some(kept) = &self.run.files {
+            let file = Screen::new(MAX_HEADING_WIDTH, None);
+            let text = draw_sections(&details, file.width)
+                + &self.heading(Colors::plain(), file.width)
+                + &diagnosis.draw(Colors::plain(), file);
+            // The screen does not depend on the file.
+            let _ = add_to_report(kept, &text);
+        }
+        Report { diagnosis, details }
     }
 
-    /// Returns the whole report, and adds it to the run's files.
-    pub fn whole(&self, colors: Colors, width: usize) -> String {
-        let text = self.without_evidence(width).unwrap_or_else(|| {
-            let text = self.whole_text(&Explanation::of(self.run, width), width);
-            self.save(&text, width);
-            text
-        });
-        self.heading(colors, width, false) + &text
+    /// Returns the heading, and as much of the diagnosis as fits below it.
+    pub fn screen(&self, diagnosis: &Diagnosis, colors: Colors, screen: Screen) -> String {
+        let heading = self.heading(colors, screen.width);
+        let rest = screen.above(&heading);
+        heading + &diagnosis.draw(colors, rest)
     }
 
-    /// Says where the whole report is.
-    fn more(&self, file: Option<&Path>, width: usize) -> Lines {
-        let text = match (file.map(typed), is_replayed(self.selected, self.run)) {
-            (Some(file), true) => {
-                // Commands find the latest run, so its path need not take a second row.
-                let with = |file: &str| format!("the replay and {file} have everything");
-                let fits = LABEL_WIDTH + with(&file).chars().count() <= width;
-                let is_default = self.run.files.as_deref().is_some_and(is_latest);
-                with(if fits || !is_default { &file } else { REPORT_FILE })
+    /// Returns the diagnosis for a grade. It lacks the seed, the files and the commands, which
+    /// belong to the grader's machine, and the events, which list a test's steps.
+    pub fn report_for_grade(&self) -> String {
+        let mut explanation = Explanation { scene: None, ..Explanation::of(self.run) };
+        // These rows would retell the steps of a scenario, which are as secret as its seed.
+        if self.selected.part.is_hunt() || self.selected.test.scenario.is_some() {
+            let findings = explanation.findings.iter_mut();
+            for finding in findings.filter(|finding| finding.kind != Kind::Wrong) {
+                finding.details.clear();
             }
-            (Some(file), false) => format!("{file} has everything"),
-            (None, true) => String::from("the replay has everything"),
-            (None, false) => String::from("the files of this run were not kept"),
-        };
-        Form { width, is_screen: false }.labelled("more", &text)
-    }
-
-    /// Returns all lines below the heading, if nothing else about the run would help.
-    fn without_evidence(&self, width: usize) -> Option<String> {
-        let form = Form { width, is_screen: false };
-        let mut lines = form.labelled("what", &Statement::of(self.run)?.observed);
-        if self.run.open_task().is_some() {
-            return Some(lines.text() + &self.other_tests(form).text() + &self.hint(form).text());
         }
-        self.run.has_departed().then(|| {
-            self.add_departure(&mut lines);
-            lines.text()
-        })
-    }
-
-    fn whole_text(&self, explanation: &Explanation, width: usize) -> String {
-        let form = Form { width, is_screen: false };
-        let mut origin = self.other_tests(form);
-        self.add_origin(&explanation.findings, &mut origin);
-        let mut text = origin.text();
-        if let Some(failed_at) = &self.run.failed_at {
-            text += &match &explanation.scene {
-                Some(scene) => scene.lines.text(),
-                None if is_service_without_raft(self.selected.part) => String::new(),
-                None => form.preformatted(failed_at.servers.lines()).text(),
-            };
-            text += &form.labelled("seen by", &failed_at.thread).text();
+        let mut diagnosis = cause::diagnose(&explanation, None);
+        // A student cannot ask for the hint that names this page.
+        if diagnosis.has_suspect() {
+            own_protocol::add_to(&mut diagnosis, &self.run.failure_cause());
         }
-        let mut conclusion = self.conclusion(explanation, form);
-        self.add_commands(&mut conclusion, form);
-        text + &steps::listed(self.run, width) + &conclusion.whole()
-    }
-
-    /// Returns the file that has the whole report from now on, by its shortest name.
-    fn save(&self, text: &str, width: usize) -> Option<PathBuf> {
-        let kept = self.run.files.as_ref()?;
-        add_to_report(kept, &(self.heading(Colors::plain(), width, false) + text)).ok()?;
-        let latest = Artifacts::latest_in(kept.ancestors().nth(2)?).join(REPORT_FILE);
-        let is_linked = is_latest(kept) && latest.is_file();
-        Some(if is_linked { latest } else { kept.join(REPORT_FILE) })
+        diagnosis.draw(Colors::plain(), SCREEN_OF_GRADE)
     }
 
     /// Returns the line `FAIL  rejoin_2b  Test (2B): ...`, with the seed or `real threads` at its
-    /// end. On a screen, it takes one row.
-    fn heading(&self, colors: Colors, width: usize, is_screen: bool) -> String {
+    /// end. It leaves out the title if that would need a second row.
+    pub fn heading(&self, colors: Colors, width: usize) -> String {
         let SelectedTest { part, test } = self.selected;
         let word = self.run.word();
         let mut line = format!("  {}  {}", test.name, part.full_title(test));
-        if is_screen && word.len() + line.chars().count() > width {
+        if word.len() + line.chars().count() > width {
             line = format!("  {}", test.name);
         }
         let which = match &self.run.simulated {
@@ -164,7 +120,7 @@ impl Failure<'_> {
             None => String::from("real threads"),
         };
         let used = word.len() + line.chars().count() + which.len();
-        // If there is no room for the seed here, it is only at the end of the report.
+        // If there is no room for the seed here, it is only in the command that repeats the run.
         let which = match width.min(MAX_HEADING_WIDTH).checked_sub(used) {
             Some(space @ 2..) => format!("{:space$}{which}", ""),
             _ => String::new(),
@@ -172,131 +128,51 @@ impl Failure<'_> {
         format!("{}{line}{which}\n", colors.word(self.run))
     }
 
-    fn other_tests(&self, form: Form) -> Lines {
-        const MAX_NAMED: usize = 3;
-        match self.also {
-            [] => Lines::new(form.width),
-            all if form.is_screen && all.len() > MAX_NAMED => {
-                form.labelled("also in", &counted(all.len(), "other test"))
-            }
-            all => form.labelled("also in", &all.join(", ")),
-        }
-    }
-
-    /// Adds the seed, the files, and the command that looks for a smaller run.
-    fn add_origin(&self, findings: &[Finding], lines: &mut Lines) {
-        let run = self.run;
-        let after = run.simulated.as_ref().and_then(after);
-        let after = after.map_or(String::new(), |after| format!(", after {after}"));
-        lines.add("seed", &format!("{}{after}", seed_with_version(run.seed)));
-        match &run.files {
-            Some(kept) => {
-                add_picture(kept, self, findings, lines);
-                add_files(kept, run.printed_lines, lines);
-            }
-            None => lines.add("files", "not kept"),
-        }
-        if let Some(command) = command_to_shrink(self.selected, run).filter(|_| !is_appeal()) {
-            lines.command("shrink", &command);
-        }
-    }
-
-    /// Returns the rows from `what` up to the commands.
-    fn conclusion(&self, explanation: &Explanation, form: Form) -> Conclusion {
-        let mut conclusion = Conclusion::default();
-        if let Some(Statement { observed, expected, earlier }) = Statement::of(self.run) {
-            // The message of a panic is the student's own text.
-            let is_screen = form.is_screen && !self.run.failure_cause().is_panic();
-            let mut what = Form { is_screen, ..form }.labelled("what", &observed);
-            what.truncate(if form.is_screen { MAX_WHAT_LINES } else { usize::MAX });
-            conclusion.add(Need::Always, &what);
-            if let Some(expected) = expected {
-                conclusion.add(Need::Deciding, &form.labelled("expected", &expected));
-            }
-            if let Some(earlier) = earlier {
-                conclusion.add(Need::Deciding, &form.labelled("earlier", &earlier));
-            }
-        }
-        // Only the author of a scenario knows its steps. A hunt lists them above its report.
+    fn add_context(&self, diagnosis: &mut Diagnosis) {
+        const MAX_NAMED: usize = 2;
+        // Only the author of a scenario knows its steps. A hunt lists them above its diagnosis.
         if let Some(step) = steps::last_step(self.run)
-            && form.is_screen
             && self.selected.test.scenario.is_some()
         {
-            conclusion.add(Need::Helpful, &form.labelled("during", &step));
+            diagnosis.remark(Label::Note, say!("it failed during {step}", "失败发生在 {step}"));
         }
-        // A failed unit test leads to the bug more often than guessed lines do, so it comes first.
-        if let Some(step) = self.step {
-            conclusion.add(Need::Deciding, &failed_step::in_report(step, form.width));
-        }
-        Evidence { run: self.run, explanation, form }.add_to(&mut conclusion);
-        conclusion
+        let tests = match self.also {
+            [] => return,
+            few if few.len() <= MAX_NAMED => few.join(", "),
+            many => counted(many.len(), "other test"),
+        };
+        let text = say!("the same kind of failure in: {tests}", "同类的失败还出现在：{tests}");
+        diagnosis.remark(Label::Note, text);
     }
 
-    /// Adds the page to read, and the commands to try next.
-    fn add_commands(&self, conclusion: &mut Conclusion, form: Form) {
-        // A small screen needs the deciding evidence even more than this row.
-        let page = own_protocol::row(&self.run.failure_cause(), form);
-        conclusion.add_section(page.map(|row| (Need::Deciding, usize::MAX, row)));
-        // In the staff's clone, they would run the reference instead of the student's code.
-        if is_appeal() {
+    fn add_commands(&self, diagnosis: &mut Diagnosis, width: usize) {
+        let run = self.run;
+        let name = &self.selected.test.name;
+        if run.has_departed() {
+            diagnosis.next = Some(format!("{MAKE} sim TEST={name}{}", edition().setting()));
             return;
         }
-        let run = self.run;
-        if let Some(RunRecord::Missing { reason }) = &run.record {
-            let record = form.labelled("record", &format!("none, because {reason}"));
-            conclusion.add(Need::Helpful, &record);
-        }
-        conclusion
-            .add(Need::Always, &form.command("again", &command_to_reproduce(self.selected, run)));
-        if let Some(search) = run.seed_search {
-            let mut similar = Lines::new(form.width);
-            self.add_similar_seed(search, &mut similar);
-            conclusion.add(Need::Helpful, &similar);
-        }
-        if run.race == Some(RaceSearch::Unfinished) && run.files.as_deref().is_some_and(is_latest) {
-            let command = format!("{MAKE} shrink{}", course::edition().setting());
-            let offer = format!("`{command}` checks whether this failure needs a paused thread");
-            conclusion.add(Need::Helpful, &form.labelled("pauses", &offer));
-        }
-        let has_story = run.failed_at.as_ref().is_some_and(|failed| failed.story.is_some());
-        if let Some(kept) =
-            run.files.as_ref().filter(|it| has_story || it.join(file::NAME).exists())
-        {
-            let file = (!is_latest(kept)).then(|| format!(" FILE={}", typed(kept)));
-            let command = format!("{MAKE} log{}", file.unwrap_or_default());
-            conclusion.add(Need::Never, &form.command("log", &command));
-        }
-        if run.verdict.is_failure() {
-            conclusion.add(Need::Deciding, &self.hint(form));
-        }
-    }
-
-    fn add_similar_seed(&self, search: SeedSearch, lines: &mut Lines) {
-        let Some(seed) = search.found else {
-            let tried = counted(search.tried, "simulated seed");
-            return lines.add("similar", &format!("no such failure in {tried}"));
+        // Without arguments, a command takes the latest run.
+        let is_default = run.files.as_deref().is_some_and(is_latest);
+        let bare = |target: &str| format!("{MAKE} {target}{}", edition().setting());
+        let fitting = |command: String, target: &str| {
+            let is_too_long = command_line("", &command).trim_end().chars().count() > width;
+            if is_too_long && is_default { bare(target) } else { command }
         };
-        lines.add(
-            "similar",
-            &format!("seed {seed} fails like this in simulation, and can be shrunk:"),
-        );
-        lines.command("", &command_to_simulate(self.selected, seed));
-    }
-
-    fn add_departure(&self, lines: &mut Lines) {
-        lines.add(
-            "why",
-            "the code differs from the recorded code by more than log lines, or it depends on \
-             something that a record lacks (docs/debugging-by-seed.md)",
-        );
-        lines.add("next", "this is neither a pass nor a failure; only new runs can test a fix:");
-        let name = &self.selected.test.name;
-        lines.command("", &format!("{MAKE} sim TEST={name}"));
-        lines.command("", &format!("{MAKE} test TEST={name} RUNS=20"));
-    }
-
-    fn hint(&self, form: Form) -> Lines {
-        form.command("hint", &format!("{MAKE} hint TEST={}", self.selected.test.name))
+        if run.open_task().is_none() {
+            let command = command_to_reproduce(self.selected, run);
+            let is_replay = is_replayed(self.selected, run);
+            diagnosis.again = Some(if is_replay { fitting(command, "replay") } else { command });
+        }
+        let may_be_race = run.race == Some(RaceSearch::Unfinished) && !diagnosis.has_suspect();
+        diagnosis.next = match self.step {
+            Some(step) => Some(failed_step::command(step.number, &step.failure)),
+            None if may_be_race && is_default && !run.needs_choices => Some(bare("shrink")),
+            None if run.verdict.is_failure() => {
+                Some(fitting(bare(&format!("hint TEST={name}")), "hint"))
+            }
+            None => None,
+        };
     }
 }
 
@@ -304,27 +180,4 @@ impl Failure<'_> {
 fn is_latest(kept: &Path) -> bool {
     let latest = canonical(&Artifacts::latest_in(&kept.with_file_name(".."))).ok();
     latest.is_some() && latest == canonical(kept).ok()
-}
-
-fn add_picture(kept: &Path, failure: &Failure, findings: &[Finding], lines: &mut Lines) {
-    let files = short(kept);
-    // Most kept failures are never reported, so the picture is drawn only here. A run without
-    // events has no picture, and `lab picture` says why.
-    if is_long(&kept.join(file::NAME)) {
-        lines.command("picture", &format!("{MAKE} picture FILE={}", typed(&files)));
-    } else if let Ok(page) = picture::draw(kept, failure.selected.test, failure.run, findings) {
-        lines.command("picture", &short(&page).display().to_string());
-    }
-}
-
-/// Names the files of a run.
-fn add_files(kept: &Path, printed_lines: u64, lines: &mut Lines) {
-    let files = format!("{}/", short(kept).display());
-    lines.add(
-        "files",
-        &match printed_lines {
-            0 => files,
-            count => format!("{files} (output.txt has {})", counted(count, "printed line")),
-        },
-    );
 }

@@ -1,91 +1,80 @@
-//! The reports of all failures of an invocation. If several tests fail for the same reason, one
-//! report names them all. The first failure is the one to fix, so its report gets the screen, and
-//! comes last.
+//! Groups the failures of an invocation by their cause. If several tests fail for the same reason,
+//! one diagnosis names them all.
 
+use crate::language::say;
 use crate::report::color::Colors;
-use crate::report::failure::{Failure, Lines};
+use crate::report::failure::Failure;
 use crate::report::one_run::observation;
 use crate::report::screen::Screen;
-use crate::run::results::{Results, TestResults, group_by_cause};
-use crate::run::unit_tests::FailedStep;
+use crate::run::reproduce::command_to_reproduce;
+use crate::run::results::{TestResults, group_by_cause};
 use crate::select::SelectedTest;
 use crate::text::counted;
-use course::Run;
+use course::{Run, sorted};
 
-/// Besides the first kind of failure, this many kinds get a brief report. The others get one line.
-const MAX_BRIEF_REPORTS: usize = 2;
+/// Besides the first kind of failure, this many kinds get a diagnosis. The others get one line.
+const MAX_BRIEF_DIAGNOSES: usize = 2;
 
-/// The number of rows of a brief report.
+/// The number of rows of such a diagnosis.
 const BRIEF_ROWS: usize = 12;
 
-/// A report usually needs up to this many rows.
-const MIN_REPORT_ROWS: usize = 19;
+type Reported<'r, 'c> = (&'r SelectedTest<'c>, &'r Run);
 
-type Reported<'r> = (&'r SelectedTest<'r>, &'r Run);
-
-/// Returns the failed runs of these tests, grouped by cause.
-fn kinds<'r>(tests: &'r [TestResults<'r>]) -> Vec<Vec<Reported<'r>>> {
-    let runs = |test: &'r TestResults<'r>| test.decisive_runs().map(|run| (test.selected(), run));
-    group_by_cause(tests.iter().flat_map(runs).filter(|(_, run)| run.is_reported()), |(_, run)| run)
+/// Returns the failed runs of these tests, grouped by cause. They are in course order, even if a
+/// stress run lists each test once per mode.
+fn kinds<'r, 'c>(tests: &'r [TestResults<'c>]) -> Vec<Vec<Reported<'r, 'c>>> {
+    let mut in_order = Vec::from_iter(tests);
+    sorted::sort_by_key(&mut in_order, |test| tests.iter().position(|it| it.name == test.name));
+    let runs = |test: &'r TestResults<'c>| test.decisive_runs().map(|run| (test.selected(), run));
+    let reported = in_order.into_iter().flat_map(runs).filter(|(_, run)| run.is_reported());
+    group_by_cause(reported, |(_, run)| run)
 }
 
 /// Returns the failure of these tests that is reported in full.
-pub fn first<'r>(tests: &'r [TestResults<'r>]) -> Option<&'r Run> {
+pub fn first<'r>(tests: &'r [TestResults]) -> Option<&'r Run> {
     first_with_test(tests).map(|(_, run)| run)
 }
 
-pub fn first_with_test<'r>(tests: &'r [TestResults<'r>]) -> Option<Reported<'r>> {
+pub fn first_with_test<'r, 'c>(tests: &'r [TestResults<'c>]) -> Option<Reported<'r, 'c>> {
     kinds(tests).first().map(|kind| shown(kind))
 }
 
-/// Returns the reports, with the `summary` of the invocation and its `last` lines. The summary
-/// follows the reports, unless it would leave the last one too little of the screen.
-pub fn reports(
-    results: &Results,
-    step: Option<&FailedStep>,
-    colors: Colors,
-    screen: Screen,
-    summary: &str,
-    last: &str,
-) -> String {
-    let kinds = kinds(&results.tests);
-    let Some((first, others)) = kinds.split_first() else { return summary.to_owned() + last };
+/// Returns the other tests that have failed like the first failure.
+pub fn tests_like_first<'r>(tests: &'r [TestResults]) -> Vec<&'r str> {
+    kinds(tests).first().map(|kind| other_tests(kind)).unwrap_or_default()
+}
+
+/// Describes every kind of failure but the first, from the last one on.
+pub fn others(tests: &[TestResults], colors: Colors, screen: Screen) -> String {
     let mut text = String::new();
-    for (place, kind) in others.iter().enumerate().rev() {
-        let ((selected, run), also) = (shown(kind), other_tests(kind));
-        if place < MAX_BRIEF_REPORTS {
-            let brief = Screen { height: BRIEF_ROWS, ..screen };
-            text += &Failure { selected, run, also: &also, step: None }.screen(colors, brief);
+    for (place, kind) in kinds(tests).iter().enumerate().skip(1).rev() {
+        let (selected, run) = shown(kind);
+        if place <= MAX_BRIEF_DIAGNOSES {
+            let failure = Failure { selected, run, also: &other_tests(kind), step: None };
+            let mut diagnosis = failure.report(screen.width).diagnosis;
+            // Commands without arguments will take the first failure.
+            diagnosis.again = diagnosis.again.map(|_| command_to_reproduce(selected, run));
+            diagnosis.next = None;
+            text += &failure.screen(&diagnosis, colors, Screen { height: BRIEF_ROWS, ..screen });
         } else {
             let word = colors.word(run);
             text += &format!("{word}  {}  {}\n", selected.test.name, observation(run));
         }
-        if place <= MAX_BRIEF_REPORTS {
+        if place <= MAX_BRIEF_DIAGNOSES + 1 {
             text += "\n";
         }
     }
-    let mut end = Lines::new(screen.width);
-    if !others.is_empty() {
-        let kinds = counted(others.len(), "other kind");
-        end.add(
-            "above",
-            &format!("{kinds} of failure, first in {}", shown(&others[0]).0.test.name),
-        );
-    }
-    let mut end = end.text() + "\n";
-    let screen = screen.above(last);
-    if screen.above(&end).above(summary).height >= MIN_REPORT_ROWS {
-        end += summary;
-    } else if !summary.is_empty() {
-        text += &format!("{summary}\n");
-    }
-    let ((selected, run), also) = (shown(first), other_tests(first));
-    let failure = Failure { selected, run, also: &also, step };
-    text + &failure.screen(colors, screen.above(&end)) + &end + last
+    text
+}
+
+pub fn note_on_others(tests: &[TestResults]) -> Option<String> {
+    let count = kinds(tests).len().checked_sub(1).filter(|count| *count > 0)?;
+    let kinds = counted(count, "other kind");
+    Some(say!("scroll up for {kinds} of failure", "向上滚动可以看到另外 {count} 类失败"))
 }
 
 /// Returns the names of the tests that failed in this way, except the one that is reported.
-fn other_tests<'r>(kind: &[Reported<'r>]) -> Vec<&'r str> {
+fn other_tests<'r>(kind: &[Reported<'r, '_>]) -> Vec<&'r str> {
     let mut names: Vec<&str> = kind.iter().map(|(it, _)| it.test.name.as_str()).collect();
     names.dedup();
     names.retain(|name| *name != shown(kind).0.test.name);
@@ -94,7 +83,7 @@ fn other_tests<'r>(kind: &[Reported<'r>]) -> Vec<&'r str> {
 
 /// Returns the run to report: one of the first test with kept files, if there is one. Among
 /// several, this is the run with the lowest seed.
-fn shown<'r>(kind: &[Reported<'r>]) -> Reported<'r> {
+fn shown<'r, 'c>(kind: &[Reported<'r, 'c>]) -> Reported<'r, 'c> {
     let group = |(test, run): &Reported| (test.test.name.clone(), run.files.is_some());
     let first = group(kind.iter().find(|(_, run)| run.files.is_some()).unwrap_or(&kind[0]));
     let group = kind.iter().filter(|it| group(it) == first);

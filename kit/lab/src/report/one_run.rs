@@ -2,10 +2,10 @@
 //! failure.
 
 use crate::report::color::Colors;
-use crate::report::failure::Lines;
+use crate::report::diagnosis::{Section, draw_sections};
 use crate::report::terminal;
 use crate::select::SelectedTest;
-use crate::text::{labelled, printable, printable_up_to, short, with_short_numbers};
+use crate::text::{labelled, printable, printable_up_to, short};
 use course::{CauseId, PassedLine, Run, RunVerdict, Statement};
 use labos::files::with_slashes;
 use std::fmt::Write;
@@ -53,12 +53,8 @@ pub fn observation(run: &Run) -> String {
     }
 }
 
-/// Says what has failed in a long run, whose report will take a while.
+/// Says why the diagnosis of a long run will take a while.
 pub fn replay_lines(run: &Run) -> String {
-    let mut lines = Lines::new(terminal::width());
-    if let Some(statement) = Statement::of(run) {
-        lines.add("what", &with_short_numbers(&statement.observed));
-    }
-    lines.add("now", &format!("replaying seed {} for the report; Ctrl-C skips that", run.seed));
-    lines.text()
+    let text = format!("replaying seed {} for its diagnosis; Ctrl-C skips that", run.seed);
+    draw_sections(&[Section::new(text)], terminal::width())
 }

@@ -1,6 +1,6 @@
 //! Describes the steps of a scenario: in the report of a failure, and if they have no effect.
 
-use crate::report::failure::Lines;
+use crate::report::diagnosis::Section;
 use crate::run::results::{Results, TestResults};
 use crate::scenario_files;
 use crate::text::short;
@@ -43,19 +43,16 @@ fn in_words(scenario: &Script, roles: &str) -> Vec<String> {
 }
 
 /// Returns the numbered steps of a failed run. Like all other rows, they name servers, not roles.
-pub fn listed(run: &Run, width: usize) -> String {
-    let mut lines = Lines::new(width);
-    match script(run) {
-        Some(Ok(scenario)) => add_steps(run, &scenario, &mut lines),
-        Some(Err(problem)) => {
-            lines.add("scenario", &format!("unreadable: {}:{problem}", scenario::FILE_NAME));
+pub fn listed(run: &Run) -> Option<Section> {
+    Some(match script(run)? {
+        Ok(scenario) => list_steps(run, &scenario),
+        Err(problem) => {
+            Section::new(format!("the scenario is unreadable: {}:{problem}", scenario::FILE_NAME))
         }
-        None => {}
-    }
-    lines.text()
+    })
 }
 
-fn add_steps(run: &Run, scenario: &Script, lines: &mut Lines) {
+fn list_steps(run: &Run, scenario: &Script) -> Section {
     let played = playback(run).cloned().unwrap_or_default();
     let mut steps = in_words(scenario, &played.roles);
     if played.last_step > steps.len() {
@@ -63,7 +60,8 @@ fn add_steps(run: &Run, scenario: &Script, lines: &mut Lines) {
     }
     let end = played.last_step.max(MAX_LISTED_STEPS).min(steps.len());
     let start = end.saturating_sub(MAX_LISTED_STEPS);
-    let mut heading = format!("of part {}{}", scenario.part.name, course::edition().suffix());
+    let mut heading =
+        format!("the scenario of part {}{}", scenario.part.name, course::edition().suffix());
     if scenario.version() > 1 {
         let _ = write!(heading, ", version {}", scenario.version());
     }
@@ -73,7 +71,7 @@ fn add_steps(run: &Run, scenario: &Script, lines: &mut Lines) {
     if end - start < steps.len() {
         let _ = write!(heading, "; {} has all actions", scenario::FILE_NAME);
     }
-    lines.add("scenario", &heading);
+    let mut section = Section::new(heading + ":");
     for (step, number) in steps.iter().zip(1..).take(end).skip(start) {
         let remark = match number {
             _ if number > scenario.steps.len() => "   # ends every scenario; the failure came here",
@@ -84,8 +82,9 @@ fn add_steps(run: &Run, scenario: &Script, lines: &mut Lines) {
             }
             _ => "   # had no effect",
         };
-        lines.command(&format!("{number:>7}"), &format!("{step}{remark}"));
+        section.add(format!("{number:>3}  "), format!("{step}{remark}"));
     }
+    section
 }
 
 /// Returns a line for each step of a student's scenario that had no effect in any run, if all runs

@@ -1,8 +1,8 @@
 //! The warning about an unsafe step in a run that has passed.
 
-use super::failure::Lines;
-use super::terminal;
-use crate::findings::{details, seen};
+use super::diagnosis::{Diagnosis, Label};
+use super::failure::add_wrong_step;
+use crate::findings::seen;
 use crate::language::{language_of_user, say};
 use course::{LabKind, Part};
 use std::path::Path;
@@ -13,19 +13,16 @@ pub fn is_sought_in(part: &Part) -> bool {
 }
 
 /// Judges the run with this file of events.
-pub fn warning(events: &Path) -> Option<Lines> {
+pub fn warning(events: &Path) -> Option<Diagnosis> {
     let trace = trace::file::read_annotated(events).ok()?;
     let finding = explain::unsafe_step(&trace, course::root())?;
-    let language = language_of_user();
-    let mut lines = Lines::new(terminal::width());
-    let advice = say!(
-        "a run passed, but your view shows a transition that may violate safety in another run",
-        "这次运行通过了，但你的视图显示有一次状态转换可能在别的运行里破坏 Raft 的安全性"
+    let mut diagnosis = Diagnosis::new(seen(&finding, language_of_user()));
+    diagnosis.is_warning = true;
+    add_wrong_step(&mut diagnosis, &finding);
+    let harm = say!(
+        "this run passed, but such a transition may violate safety in another run",
+        "这次运行通过了，但这样的状态转换可能在别的运行里破坏 Raft 的安全性"
     );
-    lines.add(&say!("warning", "警告"), &advice);
-    lines.add(&say!("step", "转换"), &seen(&finding, language));
-    for (label, row) in details(&Vec::from_iter(&finding.details), language, 0) {
-        lines.add(&label, &row);
-    }
-    Some(lines)
+    diagnosis.remark(Label::Harm, harm);
+    Some(diagnosis)
 }

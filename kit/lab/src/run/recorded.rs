@@ -1,15 +1,13 @@
-//! What a failure on real threads allows afterwards: a replay of its record, with the whole log and
-//! the view, and a search for a simulated seed that fails in the same way.
+//! Replays the record of a failure on real threads, with the whole log and the view.
 
 use crate::run::artifacts::{LOG_FILE, OUTCOME_FILE, RECORD_FILE, RunFiles};
-use crate::run::profile::Profile;
 use crate::run::runner::Runner;
 use crate::run::simulate::LoggedRun;
 use crate::run::verdict::TestLimits;
 use crate::select::SelectedTest;
 use course::{
-    CauseKind, LogFilter, Mode, Note, NoteId, RecordFile, RecordHeader, Run, RunRecord, RunVerdict,
-    SeedSearch, Seeds, TestRequest, Views,
+    LogFilter, Mode, Note, NoteId, RecordFile, RecordHeader, Run, RunRecord, RunVerdict, Seeds,
+    TestRequest, Views,
 };
 use labos::files::move_file;
 use std::path::Path;
@@ -26,29 +24,7 @@ const MAX_TIME_FOR_A_REPORT: Duration = Duration::from_secs(20);
 /// A replay runs one thread at a time and writes everything, so it may take longer than its run.
 const TIME_LIMITS_PER_REPLAY: u32 = 4;
 
-/// The work of a search for a seed, in scheduling points. It takes about five seconds.
-const UNOPTIMIZED_POINTS: u64 = 1_200_000;
-const OPTIMIZED_POINTS: u64 = 12_000_000;
-
-/// Starting a seed, and starting a process, count as this many points.
-const POINTS_PER_SEED: u64 = 2_000;
-const POINTS_PER_PROCESS: u64 = 20_000;
-
-/// A seed may need far more work than the reference does. This ends the search.
-const MAX_TIME_OF_A_SEARCH: Duration = Duration::from_secs(15);
-
 impl Runner<'_> {
-    /// Completes a failure on real threads for its report. Its verdict stays as it is.
-    pub fn examine(&self, selected: &SelectedTest, run: &mut Run, profile: Profile) {
-        let is_wanted = self.request.views != Views::Off && run.open_task().is_none();
-        if !is_wanted || run.simulated.is_some() || !run.verdict.is_failure() {
-            return;
-        }
-        // Without the replay, the report has the last events, and `make replay` tries again.
-        let _ = self.complete_files(selected, run);
-        run.seed_search = self.search_seed(selected, run, profile);
-    }
-
     /// Replaces the log and the events of a run with those of its replay.
     pub fn complete_files(&self, selected: &SelectedTest, run: &Run) -> io::Result<()> {
         let Some(folder) = &run.files else { return Ok(()) };
@@ -160,50 +136,6 @@ impl Runner<'_> {
         files.add(&ended.output, &result.report)?;
         Ok(Some(LoggedRun { files, result }))
     }
-
-    /// Simulates the seeds from 0 on, until one fails like the run or the work is done.
-    pub fn search_seed(
-        &self,
-        selected: &SelectedTest,
-        run: &Run,
-        profile: Profile,
-    ) -> Option<SeedSearch> {
-        let budget =
-            if profile == Profile::Optimized { OPTIMIZED_POINTS } else { UNOPTIMIZED_POINTS };
-        let usual = selected.test.scheduling_points + POINTS_PER_SEED;
-        let request = TestRequest { mode: Mode::Sim, until_failure: true, ..self.request.clone() };
-
-        let mut search = SeedSearch { tried: 0, found: None };
-        let mut left = budget;
-        let deadline = Instant::now() + MAX_TIME_OF_A_SEARCH;
-        while search.found.is_none() && left > 0 && usual <= 2 * budget {
-            let time = deadline.saturating_duration_since(Instant::now());
-            let seeds = format!("{}..{}", search.tried, search.tried + (left / usual).max(1));
-            let outcome =
-                self.simulate_within(selected, seeds.parse().ok()?, &request, time).ok()?;
-            let is_killed =
-                |seed: &Run| seed.verdict == RunVerdict::Timeout && seed.hash().is_none();
-            let has_ended = |seed: &&Run| seed.verdict.is_telling() && !is_killed(seed);
-            let ended: Vec<&Run> = outcome.results.iter().take_while(has_ended).collect();
-            search.tried += ended.len() as u64;
-            search.found = ended.iter().find(|seed| fails_like(seed, run)).map(|seed| seed.seed);
-            let points = |seed: &&Run| seed.simulated.as_ref().and_then(|it| it.points);
-            let work =
-                ended.iter().map(|seed| points(seed).map_or(usual, |it| it + POINTS_PER_SEED));
-            left = left.saturating_sub(work.sum::<u64>() + POINTS_PER_PROCESS);
-            if ended.is_empty() || ended.len() < outcome.results.len() {
-                break;
-            }
-        }
-        (search.tried > 0).then_some(search)
-    }
-}
-
-fn fails_like(seed: &Run, run: &Run) -> bool {
-    let one = seed.failure_cause();
-    let other = run.failure_cause();
-    let is_at_same_place = one.kind != CauseKind::Panic || one.place == other.place;
-    seed.verdict.is_failure() && one.id == other.id && is_at_same_place
 }
 
 /// A process that reports has compared its outcome with the recorded one. A process that dies has

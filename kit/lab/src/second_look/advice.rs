@@ -1,35 +1,28 @@
 //! Puts a second look into words, which must not read like a verdict.
 
-use super::look::{FailedRun, Look};
+use super::look::Look;
 use super::search::Skipped;
-use crate::report::failure::Lines;
+use crate::report::color::Colors;
+use crate::report::diagnosis::Diagnosis;
 use crate::report::{failed_step, terminal};
-use crate::text::{counted, printable, printable_up_to, with_short_numbers, wrapped};
+use crate::text::{counted, printable, wrapped};
 use course::{MAKE, Part};
 
 /// Scripts search the output for these words, and a solution's own message may contain them.
 const VERDICTS: [&str; 5] = ["FAILED", "FAIL", "PASSED", "PASS", "Passed"];
 
-const MAX_WHAT_CHARS: usize = 300;
-
 pub fn of(part: &Part, look: &Look) -> String {
-    if !look.has_findings() {
-        return without_findings(part, look);
-    }
-    let width = terminal::width();
+    let diagnosis = match (&look.failed_run, &look.steps.failed) {
+        (Some(run), _) => run.diagnosis.clone(),
+        (None, Some(step)) => failed_step::diagnose(&step.part, step.number, &step.failure),
+        (None, None) => return without_findings(part, look),
+    };
     let name = &part.name;
-    let heading = format!(
-        "the graded tests of {name} passed, but a second look found a problem. This does not \
-         change the result above."
-    );
-    let mut text = format!("\n{}", paragraph("advice  ", &heading));
-    if let Some(step) = &look.steps.failed {
-        text += &failed_step::in_full(step, width).text();
-    }
-    if let Some(run) = &look.failed_run {
-        text += &describe_run(run, width).text();
-    }
-    without_verdicts(text)
+    let heading = format!("a second look at {name} found a problem; the result above stays");
+    let heading = paragraph("advice  ", &heading);
+    let screen = terminal::screen_of_failure().above(&heading);
+    let text = Diagnosis { is_warning: true, ..diagnosis }.draw(Colors::for_stdout(), screen);
+    without_verdicts(format!("\n{heading}{text}"))
 }
 
 pub fn skipped(part: &Part, why: &Skipped) -> String {
@@ -75,18 +68,6 @@ fn without_findings(part: &Part, look: &Look) -> String {
         text += "; the step tests could not be built";
     }
     paragraph("extra   ", &text)
-}
-
-fn describe_run(run: &FailedRun, width: usize) -> Lines {
-    let mut lines = Lines::new(width);
-    if run.is_scenario {
-        lines.add("hunt", "a scenario with random faults fails");
-    } else {
-        lines.add("beyond", "a test beyond the course fails");
-    }
-    lines.add("what", &printable_up_to(&with_short_numbers(&run.what), MAX_WHAT_CHARS));
-    lines.command("again", &run.again);
-    lines
 }
 
 fn paragraph(label: &str, text: &str) -> String {

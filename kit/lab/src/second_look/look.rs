@@ -1,6 +1,7 @@
 //! The result of a second look. It is kept beside the build, so that a loop of tests looks only
 //! once. If the file is lost or unreadable, the next pass looks again.
 
+use crate::report::diagnosis::Diagnosis;
 use crate::run::reproduce::seed_settings;
 use crate::sources::code_of;
 use crate::steps::TestedSteps;
@@ -26,10 +27,11 @@ pub struct Look {
 
 #[derive(Debug, Serialize, Deserialize)]
 pub struct FailedRun {
-    pub is_scenario: bool,
-    pub what: String,
+    pub diagnosis: Diagnosis,
     /// The command that replays it.
     pub again: String,
+    /// The folder of its files.
+    pub files: Option<PathBuf>,
 }
 
 /// Identifies the code and the settings on which a look depends.
@@ -40,6 +42,11 @@ pub fn inputs_of(part: &Part) -> String {
 impl Look {
     pub fn has_findings(&self) -> bool {
         self.steps.failed.is_some() || self.failed_run.is_some()
+    }
+
+    /// Whether commands can still show the run that this look has found, if it has found one.
+    pub fn has_its_files(&self) -> bool {
+        self.failed_run.iter().flat_map(|run| &run.files).all(|folder| folder.is_dir())
     }
 
     pub fn read(target: &Path, part: &Part) -> Option<Look> {

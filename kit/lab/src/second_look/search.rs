@@ -3,7 +3,9 @@
 use super::look::{FailedRun, Look};
 use super::stages;
 use crate::arguments::TestArguments;
+use crate::diagnose::Inquiry;
 use crate::exit::CommandError;
+use crate::report::failure::Failure;
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::Interrupt;
 use crate::run::reproduce::command_to_simulate;
@@ -11,11 +13,12 @@ use crate::run::results::Results;
 use crate::run::runner::Runner;
 use crate::run::simulate::is_at_limit;
 use crate::run::turns::{are_real_threads_running, claim_second_look};
+use crate::run::unit_tests::FailedStep;
 use crate::select::SelectedTest;
 use crate::session::{BuildOutput, RunLoop, Session, selected};
 use crate::sources::is_unedited_reference;
 use crate::steps::test_steps;
-use course::{CauseId, Course, Mode, Part, Run, RunVerdict, Seeds, Statement};
+use course::{CauseId, Course, Mode, Part, Run, RunVerdict, Seeds};
 use std::path::Path;
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::thread;
@@ -121,22 +124,28 @@ fn simulate(session: &Session, cargo: &Cargo, look: &mut Look) -> Result<(), Com
         look.runs_beyond += passed;
     }
     look.is_incomplete |= passed < results.expected_runs();
-    look.failed_run = first_failure(session, &built, &results);
+    look.failed_run = first_failure(session, &built, &results, look.steps.failed.as_ref());
     Ok(())
 }
 
-fn first_failure(session: &Session, built: &BuildOutput, results: &Results) -> Option<FailedRun> {
+fn first_failure(
+    session: &Session,
+    built: &BuildOutput,
+    results: &Results,
+    step: Option<&FailedStep>,
+) -> Option<FailedRun> {
     let runner = session.runner(built);
-    results.tests.iter().find_map(|test| {
-        let selected = test.selected();
+    let (selected, run) = results.tests.iter().find_map(|test| {
         let failures = test.runs.iter().filter(|run| run.verdict.is_failure() && !is_at_limit(run));
         let run = failures.min_by_key(|run| run.seed)?;
-        is_confirmed(&runner, selected, run).then(|| FailedRun {
-            is_scenario: selected.part.is_hunt(),
-            what: Statement::of(run).map_or_else(|| run.in_brief(), |said| said.observed),
-            again: command_to_simulate(selected, run.seed),
-        })
-    })
+        is_confirmed(&runner, test.selected(), run).then_some((test.selected(), run))
+    })?;
+    let mut run = run.clone();
+    runner.keep_full_log(selected, &mut run);
+    Inquiry { session, built, selected }.simulate(&mut run);
+    let failure = Failure { step, ..Failure::new(selected, &run) };
+    let diagnosis = failure.report(session.screen().width).diagnosis;
+    Some(FailedRun { diagnosis, again: command_to_simulate(selected, run.seed), files: run.files })
 }
 
 /// Whether a failure is due neither to chance, nor to a `static` that an earlier seed has changed.

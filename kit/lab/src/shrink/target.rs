@@ -61,12 +61,12 @@ fn with_similar_seed(
     let mut tried = 0;
     for simulation in [usual.clone(), usual.with("LATE", "relock")] {
         runner.request.simulation = simulation;
-        let Some(search) = runner.search_seed(selected, run, built.profile) else { break };
-        if let Some(seed) = search.found {
-            runner.request.seeds = Some(Seeds::one(seed));
+        let (seeds, similar) = runner.search_seed_thoroughly(selected, run, built.profile);
+        if let Some(similar) = similar {
+            runner.request.seeds = Some(Seeds::one(similar.seed));
             return Ok(TestArguments { request: runner.request, ..given.clone() });
         }
-        tried += search.tried;
+        tried += seeds;
     }
     Err(CommandError::from(format!(
         "cannot shrink {name}: no such failure in {}. {MAKE} sim TEST={name} SEEDS=10000 tries \

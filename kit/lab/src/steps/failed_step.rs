@@ -1,7 +1,6 @@
 //! Finds the earliest step whose unit test fails, for commands that have run graded tests.
 
 use super::{test_prefix, with_tasks};
-use crate::guide::{Page, title_of_step};
 use crate::run::artifacts::Artifacts;
 use crate::run::interrupt::Interrupt;
 use crate::run::unit_tests::{FailedStep, UnitFailure, UnitTests};
@@ -67,12 +66,6 @@ fn first_failure(
         let results = tests.run(&test_prefix(edition().name_in_files(part), step.row.number));
         *passed += results.iter().filter(|result| result.is_none()).count();
         let failure = results.into_iter().flatten().find(counts)?;
-        Some(FailedStep {
-            part: part.name.clone(),
-            number: step.row.number,
-            title: title_of_step(Page::of(part).as_ref(), &step.row),
-            failure,
-            later: None,
-        })
+        Some(FailedStep { part: part.name.clone(), number: step.row.number, failure, later: None })
     })
 }

@@ -26,7 +26,7 @@ pub fn reports(session: &Session, built: &BuildOutput, results: &Results) -> Vec
             // Without the replay, the report has the last events.
             let _ = session.runner(built).complete_files(selected, &run);
         }
-        Some(Failure { selected, run: &run, also: &[], step: None }.report_for_grade())
+        Some(Failure::new(selected, &run).report_for_grade())
     };
     // The points must not depend on whether a failure can be explained.
     let attempt = |test| catch_unwind(AssertUnwindSafe(|| report(test))).ok().flatten();

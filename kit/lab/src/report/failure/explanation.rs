@@ -1,11 +1,11 @@
 //! The parts of a report that come from the files of a run. Reading a long run takes seconds, so
-//! that is announced, and Ctrl-C does not wait for it.
+//! Ctrl-C does not wait for it.
 
 use super::scene::{self, Scene};
 use crate::findings::{KeptRun, is_long};
 use crate::run::interrupt::was_interrupted;
 use course::Run;
-use explain::Finding;
+use explain::{Finding, Kind};
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::thread;
 use std::time::Duration;
@@ -15,6 +15,8 @@ use trace::file;
 const PATIENCE: Duration = Duration::from_millis(500);
 
 pub struct Explanation {
+    /// The run, with the cause that its process has reported even if the runner has ended it.
+    pub run: Run,
     pub findings: Vec<Finding>,
     /// `None` without events.
     pub scene: Option<Scene>,
@@ -22,14 +24,13 @@ pub struct Explanation {
 }
 
 impl Explanation {
-    pub fn of(run: &Run, width: usize) -> Explanation {
+    pub fn of(run: &Run) -> Explanation {
         if !run.files.as_ref().is_some_and(|kept| is_long(&kept.join(file::NAME))) {
-            return Explanation::read(run.clone(), width);
+            return Explanation::read(run.clone());
         }
-        eprintln!("reading the events of a long run, to explain it");
         let (sender, receiver) = channel();
         let own = run.clone();
-        thread::spawn(move || sender.send(Explanation::read(own, width)).is_ok());
+        thread::spawn(move || sender.send(Explanation::read(own)).is_ok());
         loop {
             match receiver.recv_timeout(PATIENCE) {
                 Ok(explanation) => return explanation,
@@ -37,14 +38,19 @@ impl Explanation {
                 Err(_) => break,
             }
         }
-        let without_files = Explanation::read(Run { files: None, ..run.clone() }, width);
+        let without_files = Explanation::read(Run { files: None, ..run.clone() });
         Explanation { is_interrupted: was_interrupted(), ..without_files }
     }
 
-    fn read(run: Run, width: usize) -> Explanation {
+    pub fn first(&self, kind: Kind) -> Option<&Finding> {
+        self.findings.iter().find(|finding| finding.kind == kind)
+    }
+
+    fn read(run: Run) -> Explanation {
         let kept = KeptRun::of(run);
         let findings = explain::explain(&kept.evidence());
-        let scene = scene::describe(&kept.with_last_states(), &findings, width);
-        Explanation { findings, scene, is_interrupted: false }
+        let kept = kept.with_last_states();
+        let scene = scene::describe(&kept, &findings);
+        Explanation { run: kept.run, findings, scene, is_interrupted: false }
     }
 }

@@ -1,13 +1,10 @@
 //! Points out the way for a design that differs from the paper on purpose. The invariants on
 //! messages assume the paper's protocol, so a safe design may violate them.
 
-use super::lines::Form;
+use crate::language::say;
+use crate::report::diagnosis::{Diagnosis, Label};
 use course::{Cause, CauseId};
 use explain::Language;
-
-/// This fits into one row of 80 columns.
-pub(super) const IN_REPORT: &str =
-    "designed your own protocol? See docs/what-the-tests-promise.md#facts";
 
 /// Whether the failure is a violation of an invariant on messages. A fact that does not fit its
 /// message is wrong in any protocol.
@@ -16,9 +13,17 @@ pub fn may_explain(cause: &Cause) -> bool {
     CauseId::from_id(&cause.id).is_some_and(|id| on_messages.contains(&id))
 }
 
-/// Returns the row of a report or a grade.
-pub(super) fn row(cause: &Cause, form: Form) -> Option<String> {
-    may_explain(cause).then(|| form.labelled("note", IN_REPORT).text())
+pub(super) fn note(cause: &Cause) -> Option<String> {
+    may_explain(cause).then(|| {
+        say!(
+            "for a protocol of your own, see docs/what-the-tests-promise.md#facts",
+            "如果协议是你自己设计的，见 docs/zh/what-the-tests-promise.md#事实"
+        )
+    })
+}
+
+pub(super) fn add_to(diagnosis: &mut Diagnosis, cause: &Cause) {
+    diagnosis.remarks.extend(note(cause).map(|text| vec![(Label::Note, text)]));
 }
 
 pub fn in_hint(language: Language) -> &'static str {

@@ -1,60 +1,82 @@
-//! The rows of a report that show a race: where a thread was paused, and what happened meanwhile.
+//! Describes a race: where a thread was paused, and what happened meanwhile.
 
-use super::conclusion::{Conclusion, Need};
-use super::lines::Form;
-use course::{ActionKind, Race, Run, ThreadAction, VariableChange, root};
-use std::fs;
+use crate::language::say;
+use crate::report::diagnosis::{Diagnosis, Label, Reason, Section, SourceLine};
+use course::{ActionKind, Race, Run, ThreadAction, VariableChange};
 
-pub fn add(race: &Race, run: &Run, form: Form, conclusion: &mut Conclusion) {
+pub fn add(diagnosis: &mut Diagnosis, race: &Race, run: &Run) {
     let Race { before, meanwhile, after, .. } = race;
-    let row = |label, text: &str| form.row(label, text).text();
-    let own = |label, subject: &str, action: &ThreadAction| {
-        let code = code_at(&action.place).map(|code| row("", &format!("| {code}")));
-        let text = format!("{subject} {} at {}{}", verb(action), action.place, changes(action));
-        row(label, &text) + &code.unwrap_or_default()
+    let function = SourceLine::name_of(&after.place);
+    let (earlier, later) = (verb(before), verb(after));
+    let others = match meanwhile.first().map(|other| SourceLine::name_of(&other.place)) {
+        Some(other) if other == function => say!("another call of it", "它的另一次调用"),
+        Some(other) => other,
+        None => say!("another thread", "另一个线程"),
     };
-    let subject = if before.kind == ActionKind::Spawn { &before.thread } else { "it" };
-    let heading = form.labelled("race", &heading(race, run)).text();
-    let mut rows = vec![(Need::Always, 0, heading + &own("first", subject, before))];
-    for (rank, other) in meanwhile.iter().enumerate() {
-        let ThreadAction { thread, function, place, .. } = other;
-        let another = if *thread == after.thread { "another " } else { "" };
-        let text = format!("{another}{thread} {} in {function} at {place}", verb(other));
-        let text = text + &changes(other);
-        rows.push(match rank {
-            0 => (Need::Always, 0, row("between", &text)),
-            _ => (Need::IfRoom, rank, row("also", &text)),
-        });
+    diagnosis.lead_with(match before.kind {
+        ActionKind::Spawn => say!(
+            "race: {others} ran before a thread that {function} had spawned {later}",
+            "竞态：{function} 启动的线程还没有{later}，{others} 就先运行了"
+        ),
+        _ => say!(
+            "race: {others} ran after {function} {earlier}, and before it {later}",
+            "竞态：{function} {earlier}之后、{later}之前，{others} 运行了"
+        ),
+    });
+    diagnosis.quote(&after.place, Reason::Cause, format!("2. {later}"));
+    diagnosis.quote(&before.place, Reason::Cause, format!("1. {earlier}"));
+    if let Some(other) = meanwhile.first() {
+        let action = describe(other);
+        let mut section =
+            Section::new(say!("between 1 and 2, {action}", "在 1 和 2 之间，{action}"));
+        if !after.changes.is_empty() {
+            let changes = changes(after);
+            section.add("", say!("then, at 2{changes}", "随后在 2{changes}"));
+        }
+        diagnosis.sections.push(section);
     }
-    rows.push((Need::Always, 0, own("then", "it", after)));
-    conclusion.add_section(rows);
+    diagnosis.remark(Label::Note, evidence(race, run));
 }
 
-fn heading(race: &Race, run: &Run) -> String {
-    let Race { seed, before, after, .. } = race;
-    let which = match run.simulated {
-        Some(_) => String::new(),
-        None => format!("in simulated seed {seed}, which fails like this run, "),
-    };
-    let length = match (after.seconds - before.seconds) * 1e3 {
-        milliseconds @ 0.1.. => format!(" for {milliseconds:.1} ms"),
-        _ => String::new(),
-    };
-    format!(
-        "{which}thread {} was paused in {} at {:.3} s{length}; replays fail with a pause \
-         there, and not without one",
-        after.thread, after.function, before.seconds
+/// Returns everything that is known about the race, for the details of a report.
+pub fn in_full(race: &Race, run: &Run) -> Section {
+    let mut section = Section::new(evidence(race, run));
+    for action in [&race.before].into_iter().chain(&race.meanwhile).chain([&race.after]) {
+        let text = format!("{}: {}", action.thread, describe(action));
+        section.add(format!("{:7.4}  ", action.seconds), text);
+    }
+    section
+}
+
+fn evidence(race: &Race, run: &Run) -> String {
+    let seed = race.seed;
+    if run.simulated.is_some() && run.seed == seed {
+        return say!(
+            "replays fail with this pause, and pass without it",
+            "有这次暂停时重放会失败，没有时会通过"
+        );
+    }
+    say!(
+        "seed {seed} fails in the same way with this pause, and passes without it",
+        "种子 {seed} 有这次暂停时以同样的方式失败，没有时会通过"
     )
 }
 
-fn verb(action: &ThreadAction) -> &'static str {
+fn describe(action: &ThreadAction) -> String {
+    let ThreadAction { function, place, .. } = action;
+    let function = SourceLine::at(place).and_then(|line| line.function).unwrap_or(function.clone());
+    let verb = verb(action);
+    say!("`{function}` {verb} at {place}", "`{function}` 在 {place} {verb}") + &changes(action)
+}
+
+fn verb(action: &ThreadAction) -> String {
     match action.kind {
-        ActionKind::Lock => "took the lock",
-        ActionKind::Unlock => "released a lock",
-        ActionKind::Spawn => "spawned it",
-        ActionKind::Send => "sent on the channel",
-        ActionKind::Save => "saved",
-        ActionKind::Wait => "took the lock to wait on a condvar",
+        ActionKind::Lock => say!("took the lock", "加锁"),
+        ActionKind::Unlock => say!("released a lock", "释放锁"),
+        ActionKind::Spawn => say!("spawned the thread", "启动线程"),
+        ActionKind::Send => say!("sent on a channel", "向通道发送"),
+        ActionKind::Save => say!("saved", "保存"),
+        ActionKind::Wait => say!("took the lock to wait", "加锁并等待"),
     }
 }
 
@@ -62,14 +84,4 @@ fn changes(action: &ThreadAction) -> String {
     let change = |it: &VariableChange| format!("{} {} -> {}", it.variable, it.from, it.to);
     let changes: Vec<String> = action.changes.iter().map(change).collect();
     if changes.is_empty() { String::new() } else { format!(": {}", changes.join(", ")) }
-}
-
-/// Returns the code at a `file:line`. A closing brace comes with the statement before it.
-fn code_at(place: &str) -> Option<String> {
-    let (file, line) = place.rsplit_once(':')?;
-    let text = fs::read_to_string(root().join(file)).ok()?;
-    let lines: Vec<&str> = text.lines().map(str::trim).collect();
-    let lines = lines.get(..line.parse().ok()?)?;
-    let first = lines.iter().rposition(|line| line.contains(char::is_alphabetic))?;
-    Some(lines[first..].join(" "))
 }

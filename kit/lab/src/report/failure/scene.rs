@@ -1,14 +1,16 @@
 //! Describes the situation in which a test failed, based on the events of the run: which servers
 //! were up, the state of each, and the last events.
 
-use super::Lines;
 use crate::findings::KeptRun;
-use crate::text::counted;
+use crate::language::say;
+use crate::report::diagnosis::{Row, Section};
+use crate::text::{counted, with_short_numbers};
 use course::{CauseId, CauseKind};
 use explain::{Finding, Kind};
 use std::time::Duration;
 use trace::EventKind;
-use trace::file::{Header, Trace};
+use trace::file::{AnnotatedTrace, Header, Trace};
+use trace::states::Record;
 use viewer::{EventLine, FailureFocus, RunEnding, Shards};
 
 /// A report shows this many of the last events, or more if a broken rule needs them.
@@ -26,24 +28,25 @@ const DECIDING_EVENTS: usize = 6;
 
 const RECENT: Duration = Duration::from_secs(1);
 
+#[derive(Default)]
 pub struct Scene {
-    /// The lines for the whole report.
-    pub lines: Lines,
-    /// Which servers are down or disconnected, if any is.
-    pub away: Option<String>,
-    /// The events that have led to the failure, in order. Each has its rank, its time and its text.
-    pub deciding: Vec<(usize, Duration, String)>,
+    /// Everything, for the details of a report.
+    pub all: Vec<Section>,
+    /// Which servers are up, and the state of each.
+    pub servers: Option<Section>,
+    /// The servers whose view shows committed entries that they have not applied.
+    pub with_backlog: Vec<String>,
+    /// The events that have led to the failure, if any are known.
+    pub deciding: Option<Section>,
 }
 
 /// Returns the scene, if the run has events. A story takes the place of the last events.
-pub fn describe(kept: &KeptRun, findings: &[Finding], width: usize) -> Option<Scene> {
+pub fn describe(kept: &KeptRun, findings: &[Finding]) -> Option<Scene> {
     let has_story = findings.iter().any(|finding| finding.kind == Kind::Story);
     let progress = findings.iter().filter(|finding| finding.kind.is_about_progress());
     let cited: Vec<u64> = progress.flat_map(|it| &it.details).filter_map(|row| row.event).collect();
     let trace = kept.trace.as_ref()?;
     let failed_at = kept.run.failed_at.as_ref()?;
-    let mut scene = Scene { lines: Lines::new(width), away: None, deciding: Vec::new() };
-    let lines = &mut scene.lines;
     let at = Duration::try_from_secs_f64(failed_at.seconds).unwrap_or_default();
     let cause = kept.run.failure_cause();
     let (explained, room) = match cause.kind {
@@ -61,41 +64,58 @@ pub fn describe(kept: &KeptRun, findings: &[Finding], width: usize) -> Option<Sc
     };
     if !has_story && ending.last(1).is_empty() {
         // The test failed before anything happened.
-        return Some(scene);
+        return Some(Scene::default());
     }
     let missing = viewer::missing_events(trace, at).filter(|_| !kept.is_skimmed);
-    add_list("missing", Vec::from_iter(missing), lines);
-    let away = absent_servers(&ending, &trace.header);
-    lines.add("so far", &availability_summary(&ending, &away));
-    add_list("shards", shards(&ending.shards), lines);
-    add_list("servers", servers(&ending, trace), lines);
-    add_list("status", failed_at.leader_statuses.clone(), lines);
+    let mut all = Vec::from_iter(missing.map(Section::new));
+    let summary = availability_summary(&ending, &absent_servers(&ending, &trace.header));
+    let heading = say!("at the failure, {summary}", "失败时，{summary}");
+    let servers = Section::new(heading).with_lines(servers(&ending, trace));
+    all.push(servers.clone());
+    let lists = [
+        (say!("the shards:", "分片："), shards(&ending.shards)),
+        (say!("the status of each leader:", "各领导者的状态："), failed_at.leader_statuses.clone()),
+    ];
+    for (heading, lines) in lists.into_iter().filter(|(_, lines)| !lines.is_empty()) {
+        all.push(Section::new(heading).with_lines(lines));
+    }
     let (room, left_out) = ending.room_for_evidence(room);
-    events(&ending.last(room), lines);
+    all.extend(events(&ending.last(room)));
     if left_out > 0 {
-        lines.add("", &format!("the picture marks {left_out} more requests between the two times"));
+        let text = format!("the picture marks {left_out} more requests between the two times");
+        all.push(Section::new(text));
     }
-    scene.away = (!away.is_empty()).then(|| away.join("; "));
-    scene.deciding = deciding_events(&ending);
     // A rule names its evidence, however old. Other old events are routine.
-    scene.deciding.retain(|(_, own, _)| cause.kind == CauseKind::BrokenRule || *own + RECENT > at);
-    Some(scene)
+    let is_rule = cause.kind == CauseKind::BrokenRule;
+    let since = if is_rule { Duration::ZERO } else { at.saturating_sub(RECENT) };
+    let deciding = deciding_events(&ending, since);
+    Some(Scene {
+        all,
+        servers: Some(servers),
+        with_backlog: with_backlog(&ending, trace),
+        deciding,
+    })
 }
 
-fn deciding_events(ending: &RunEnding) -> Vec<(usize, Duration, String)> {
-    let ranked = |event: &EventLine| {
+fn with_backlog(ending: &RunEnding, trace: &AnnotatedTrace) -> Vec<String> {
+    // Without a view, a commit index is only what the server has been told.
+    let has_view = trace.states.iter().any(|record| matches!(record, Record::Step(_)));
+    let servers = ending.servers.iter().enumerate();
+    let behind = servers.filter(|(_, server)| has_view && server.commit > server.applied);
+    behind.map(|(number, _)| trace.header.server_name(number)).collect()
+}
+
+fn deciding_events(ending: &RunEnding, since: Duration) -> Option<Section> {
+    let row = |event: &EventLine| {
         let is_among = |count: &usize| ending.last(count + 1).contains(&event);
-        let rank = (0..DECIDING_EVENTS).find(is_among).filter(|_| event.led_to_failure)?;
-        Some((rank, event.at, event.text.clone()))
+        let rank = (0..DECIDING_EVENTS).find(is_among)?;
+        let margin = format!("{:.3}  ", event.at.as_secs_f64());
+        let row = Row { margin, text: with_short_numbers(&event.text), rank, is_to_copy: false };
+        (event.led_to_failure && event.at >= since).then_some(row)
     };
-    ending.last(DECIDING_EVENTS).into_iter().filter_map(ranked).collect()
-}
-
-/// Adds a line for each string. Only the first line has the label.
-fn add_list(label: &str, texts: Vec<String>, lines: &mut Lines) {
-    for (place, text) in texts.iter().enumerate() {
-        lines.add(if place == 0 { label } else { "" }, text);
-    }
+    let rows = Vec::from_iter(ending.last(DECIDING_EVENTS).into_iter().filter_map(row));
+    let heading = say!("these events led to the failure:", "这些事件导致了失败：");
+    (!rows.is_empty()).then_some(Section { heading, rows })
 }
 
 /// `S1 down since 2.533 s`, and `S3 S4 disconnected since 3.1 s`.
@@ -141,7 +161,7 @@ fn servers(ending: &RunEnding, trace: &Trace) -> Vec<String> {
     let groups = trace.header.all_groups();
     let mut lines = Vec::new();
     for (_, numbers) in &groups {
-        // A server without Raft stays in term 0. `so far` says whether it is up.
+        // A server without Raft stays in term 0. The heading says whether it is up.
         if has_clients && servers[numbers.clone()].iter().all(|server| server.term == 0) {
             continue;
         }
@@ -182,19 +202,19 @@ fn add_to_group(groups: &mut Vec<(String, Vec<String>)>, what: String, name: Str
     }
 }
 
-fn events(moments: &[&EventLine], lines: &mut Lines) {
-    if moments.is_empty() {
-        return;
+fn events(moments: &[&EventLine]) -> Option<Section> {
+    let mut heading = say!("the last events", "最后的事件");
+    if moments.iter().any(|moment| moment.led_to_failure) {
+        heading += &say!("; those with * led to the failure", "；带 * 的导致了失败");
     }
-    let marks = moments.iter().any(|moment| moment.led_to_failure);
-    lines.add("events", if marks { "newest last; * led up to the failure" } else { "newest last" });
+    let mut section = Section::new(heading + ":");
     for moment in moments {
         let mark = if moment.led_to_failure { '*' } else { ' ' };
-        let time = format!("{:>8.4} {mark}", moment.at.as_secs_f64());
         let mut text = moment.text.clone();
         if let Some((since, times)) = moment.repeated {
             text += &format!(" (the last of {times} since {:.4} s)", since.as_secs_f64());
         }
-        lines.add_after(&time, &text);
+        section.add(format!("{:>7.4} {mark} ", moment.at.as_secs_f64()), text);
     }
+    (!moments.is_empty()).then_some(section)
 }

@@ -1,169 +1,168 @@
-//! The rows of a report's table of threads. Threads that differ only in the number that ends their
-//! names, and in how long they have waited, share a row.
+//! What the waiting threads say about a failure. A thread that merely waits is usually a victim, so
+//! a diagnosis quotes only those that keep others waiting.
 
-use course::{CauseId, CauseKind, Run, SortedSet, ThreadRow};
-use explain::{Finding, Kind, are_threads_blocked};
+use crate::language::say;
+use crate::report::diagnosis::{Diagnosis, Reason, Section, SourceLine};
+use course::{CauseId, CauseKind, NoteId, Run, ThreadRow};
 
 /// Shorter names are padded to this width, so that the descriptions line up.
 const NAME_WIDTH: usize = 18;
 
-pub const MAY_BE_NORMAL: &str = "these are waiting, which may be normal or the cause:";
-
-/// The lines of one row, which must stay together.
-pub type Row = Vec<String>;
-
-/// Returns the rows, the most suspicious first. Idle threads matter only if all threads hang, or if
-/// Raft has not applied a committed entry: one of them may have missed a notification. If there are
-/// `suspects`, only the threads of these servers matter.
-pub fn rows(run: &Run, progress: Option<&Finding>, suspects: &[String]) -> Vec<Row> {
-    let Some(failed_at) = &run.failed_at else { return Vec::new() };
-    let cause = run.failure_cause();
-    if CauseId::from_id(&cause.id).is_some_and(is_wrong_result) {
-        return Vec::new();
-    }
-    let shown = failed_at.waiting.rows.iter().filter(|row| match progress {
-        _ if cause.kind == CauseKind::Hang => true,
-        _ if are_threads_blocked(&cause) => !row.is_idle_applier,
-        Some(progress) => may_hold_up(row, progress),
-        None => !row.is_idle_applier,
-    });
-    // In a service, an open call is normal, or is shown by `open_calls`. One that has a line
-    // besides its callers holds a lock.
-    let shows_calls = !CauseId::from_id(&cause.id).is_some_and(CauseId::is_of_service);
-    let shown = shown.filter(|row| !row.is_call || shows_calls || row.details.len() > 1);
-    // A submit must return whatever the other servers do.
-    let call = failed_at.waiting.rows.iter().find(|row| row.is_call);
-    let stuck = call.filter(|_| cause.is(CauseId::SubmitReturns)).and_then(server_of);
-    let may_matter =
-        |row: &&ThreadRow| stuck.zip(server_of(row)).is_none_or(|(one, own)| one == own);
-    let is_suspect =
-        |row: &&ThreadRow| suspects.is_empty() || suspects.iter().any(|it| row.is_of_server(it));
-    let shown: Vec<&ThreadRow> = shown.filter(may_matter).filter(is_suspect).collect();
-    if shown.is_empty() && (progress.is_some() || !suspects.is_empty()) {
-        return Vec::new();
-    }
-    let rows = shown.chunk_by(|one, next| are_alike(one, next)).map(lines);
-    rows.chain(failed_at.waiting.remarks.iter().map(|remark| vec![format!("  {remark}")])).collect()
+fn rows(run: &Run) -> impl Iterator<Item = &ThreadRow> {
+    run.failed_at.iter().flat_map(|failed_at| &failed_at.waiting.rows)
 }
 
-/// Whether a service has given a wrong result, which no waiting thread can explain.
+/// Adds the threads that wait for each other in a cycle, if the test has failed for that reason.
+pub fn add_deadlock(diagnosis: &mut Diagnosis, run: &Run) -> bool {
+    let cause = run.failure_cause();
+    let deadlock = CauseId::Deadlock.as_str();
+    // Threads may also form a cycle for a moment, while the test fails for another reason.
+    let has_lasted = cause.id == deadlock || cause.suspects.iter().any(|id| id == deadlock);
+    let is_of_learner = |row: &&ThreadRow| waiting_line(row).is_some();
+    let cycle = Vec::from_iter(rows(run).filter(|row| row.is_in_cycle).filter(is_of_learner));
+    let Some(first) = cycle.first().filter(|_| has_lasted) else { return false };
+    let mut functions = Vec::new();
+    for row in &cycle {
+        let function = SourceLine::name_of(waiting_line(row).unwrap_or_default());
+        functions.extend((!functions.contains(&function)).then_some(function));
+    }
+    let functions = functions.join(", ");
+    diagnosis.headline = match first.waits_for_itself && first.waits_for_lock {
+        true => say!(
+            "deadlock: {functions} takes a lock that its thread already holds",
+            "死锁：{functions} 去加一把它的线程已经持有的锁"
+        ),
+        false => say!(
+            "deadlock: threads wait for each other, in {functions}",
+            "死锁：线程互相等待，位于 {functions}"
+        ),
+    };
+    for row in &cycle {
+        quote_wait(diagnosis, row, Reason::Cause);
+    }
+    for row in &cycle {
+        quote_locks(diagnosis, row, Reason::Cause);
+    }
+    diagnosis.sections.push(waits(say!("these threads wait:", "这些线程在等待："), &cycle));
+    true
+}
+
+/// If the test has waited in vain, quotes the lines that may have held up the servers.
+pub fn add_suspects(diagnosis: &mut Diagnosis, run: &Run) {
+    let cause = run.failure_cause();
+    // No waiting thread explains a wrong result.
+    let is_wrong_result = CauseId::from_id(&cause.id).is_some_and(is_wrong_result);
+    if !matches!(cause.kind, CauseKind::Check | CauseKind::Hang) || is_wrong_result {
+        return;
+    }
+    let is_blocking = |row: &&ThreadRow| !row.held_locks.is_empty() && !row.waits_for_lock;
+    let holders = Vec::from_iter(rows(run).filter(is_blocking));
+    for holder in &holders {
+        quote_wait(diagnosis, holder, Reason::Guess);
+        quote_locks(diagnosis, holder, Reason::Guess);
+    }
+    if !holders.is_empty() {
+        let heading = say!("these threads keep others waiting:", "这些线程让别的线程一直等待：");
+        diagnosis.sections.push(waits(heading, &holders));
+    }
+    for note in &run.notes {
+        let text = match note.id {
+            NoteId::LockHeldWhileWaiting => say!("waits with a lock held", "持有锁时等待"),
+            NoteId::BusyThread => say!("loops without waiting", "不停地循环，从不等待"),
+            _ => continue,
+        };
+        diagnosis.quote(note.place.as_deref().unwrap_or_default(), Reason::Guess, text);
+    }
+}
+
+/// Returns the threads of Raft that wait for work, although their server has entries to apply.
+pub fn asleep_on(server: &str, run: &Run) -> Option<Section> {
+    let is_in_raft =
+        |row: &&ThreadRow| row.place.as_ref().is_some_and(|it| it.starts_with("raft/"));
+    let is_asleep = |row: &&ThreadRow| row.is_of_server(server) && !row.waits_for_lock;
+    let asleep = Vec::from_iter(rows(run).filter(is_in_raft).filter(is_asleep));
+    let heading = say!(
+        "{server}'s commitIndex covers that entry, but these threads of it still wait:",
+        "{server} 的 commitIndex 已包含该条目，但它的这些线程仍在等待："
+    );
+    (!asleep.is_empty()).then(|| waits(heading, &asleep))
+}
+
 fn is_wrong_result(id: CauseId) -> bool {
     use CauseId::*;
     let waits = [OperationSpeed, LeaderAnswers, EveryCommandApplied, OldShardDeleted];
     id.is_of_service() && !id.is_of_open_call() && !waits.contains(&id)
 }
 
-/// Whether these threads may be the reason for a lack of progress. If Raft is slow or repeats
-/// itself, its threads are at work, and the moment of the failure says little about them.
-fn may_hold_up(row: &ThreadRow, progress: &Finding) -> bool {
-    let is_concerned = progress.servers.is_empty()
-        || row.is_call
-        || progress.servers.iter().any(|server| row.is_of_server(server));
-    let is_idle = row.is_idle_applier && !progress.has_work_for_idle_threads();
-    progress.kind == Kind::Stuck && is_concerned && !is_idle
+/// Returns the innermost line of the learner on a thread's stack.
+fn waiting_line(row: &ThreadRow) -> Option<&str> {
+    let mut places = row.place.iter().chain(&row.callers).map(String::as_str);
+    places.find(|place| SourceLine::at(place).is_some())
 }
 
-/// If the test has waited in vain for a call, says where its open calls are, and whether they
-/// are all at one line.
-pub fn open_calls(run: &Run) -> Option<(String, bool)> {
-    CauseId::from_id(&run.failure_cause().id).filter(|id| id.is_of_open_call())?;
-    let calls = run.failed_at.as_ref()?.waiting.rows.iter().filter(|row| row.is_call);
-    if let [ThreadRow { name, place, details, .. }] = calls.clone().collect::<Vec<_>>()[..] {
-        let callers = details.first().map(|callers| format!(", {callers}")).unwrap_or_default();
-        return Some((format!("{name} is at {}{callers}", place.as_ref()?), true));
+fn quote_wait(diagnosis: &mut Diagnosis, row: &ThreadRow, reason: Reason) {
+    let Some(place) = waiting_line(row) else { return };
+    // The function that waits is often a correct helper, and its caller holds the lock.
+    if let Some(call) = call_under_lock(row) {
+        let function = SourceLine::name_of(place);
+        let text = say!("calls {function} with the lock held", "持有锁时调用 {function}");
+        diagnosis.quote(call, reason, text);
     }
-    // Nothing says which of these threads is that of the stuck client.
-    let places: SortedSet<&str> = calls.filter_map(|row| row.place.as_deref()).collect();
-    let places = Vec::from_iter(places);
-    let text = format!("the open calls are at {}", places.join(", "));
-    (!places.is_empty()).then_some((text, places.len() == 1))
+    let text = match (row.waits_for_lock, row.held_locks.is_empty()) {
+        (true, true) => say!("waits for the lock", "等待这把锁"),
+        (true, false) if row.waits_for_itself => say!("takes the lock again", "再次加锁"),
+        (true, false) => say!("waits for a lock, and holds another", "持有一把锁，等待另一把"),
+        (false, true) => say!("waits here", "在这里等待"),
+        (false, false) => say!("waits with the lock held", "持有锁时等待"),
+    };
+    diagnosis.quote(place, reason, text);
 }
 
-/// Returns the server of a row's threads, if they have just one.
-fn server_of(row: &ThreadRow) -> Option<&str> {
-    Some(row.name.split_once('/')?.0).filter(|servers| !servers.contains(' '))
-}
-
-fn are_alike(one: &ThreadRow, next: &ThreadRow) -> bool {
-    let is_plain = |row: &ThreadRow| row.family.is_some() && row.details.is_empty();
-    is_plain(one) && is_plain(next) && one.family == next.family && one.doing == next.doing
-}
-
-fn lines(alike: &[&ThreadRow]) -> Row {
-    let ThreadRow { name, family, doing, waited, details, .. } = alike[0];
-    if let (Some(family), count @ 2..) = (family, alike.len()) {
-        return vec![format!("  {family}* (x{count}) {doing}")];
+/// Returns the line in the function that has taken a lock, if the thread waits in a call there.
+fn call_under_lock(row: &ThreadRow) -> Option<&str> {
+    let holder = SourceLine::at(row.held_locks.first()?)?;
+    let is_in_holder = |place: &&String| {
+        SourceLine::at(place)
+            .is_some_and(|line| line.file == holder.file && line.function == holder.function)
+    };
+    if row.place.iter().any(|place| is_in_holder(&place)) {
+        return None;
     }
-    let waited = waited.as_ref().map(|time| format!(", for {time}")).unwrap_or_default();
-    let mut lines = vec![format!("  {name:<NAME_WIDTH$} {doing}{waited}")];
-    lines.extend(details.iter().map(|detail| format!("    {detail}")));
-    lines
+    row.callers.iter().find(is_in_holder).map(String::as_str)
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use course::{Cause, FailedAt, RunVerdict, WaitingThreads};
+fn quote_locks(diagnosis: &mut Diagnosis, row: &ThreadRow, reason: Reason) {
+    for place in &row.held_locks {
+        diagnosis.quote(place, reason, say!("took the lock", "加锁"));
+    }
+}
 
-    fn submitter(number: u32, doing: &str) -> ThreadRow {
-        ThreadRow {
-            name: format!("S2/submits-{number}"),
-            family: Some(String::from("S2/submits-")),
-            doing: doing.to_owned(),
-            waited: Some(format!("1.{number} s")),
-            ..ThreadRow::default()
+/// Returns all waiting threads, for the details of a report.
+pub fn in_full(run: &Run) -> Option<Section> {
+    let waiting = &run.failed_at.as_ref()?.waiting;
+    let heading = say!(
+        "these threads were waiting, which may be normal:",
+        "这些线程在等待，这可能是正常的："
+    );
+    let mut section = Section::new(heading);
+    for ThreadRow { name, doing, waited, details, .. } in &waiting.rows {
+        let waited = waited.as_ref().map(|time| format!(", for {time}")).unwrap_or_default();
+        section.add("", format!("{name:<NAME_WIDTH$} {doing}{waited}"));
+        for detail in details {
+            section.add("  ", detail);
         }
     }
+    (!waiting.is_empty()).then(|| section.with_lines(&waiting.remarks))
+}
 
-    fn shown(kind: CauseKind, id: CauseId, threads: &[ThreadRow]) -> Vec<Row> {
-        let waiting = WaitingThreads { rows: threads.to_vec(), remarks: Vec::new() };
-        rows(
-            &Run {
-                verdict: RunVerdict::Fail,
-                cause: Some(Cause::new(kind, id, "")),
-                failed_at: Some(FailedAt { waiting, ..FailedAt::default() }),
-                ..Run::default()
-            },
-            None,
-            &[],
-        )
+/// Says what some threads do. It names them by their functions, because the name of an unnamed
+/// thread is the line that has spawned it, which would look like a line to open.
+fn waits(heading: String, rows: &[&ThreadRow]) -> Section {
+    let mut section = Section::new(heading);
+    for row in rows {
+        let function = waiting_line(row).map_or(row.name.clone(), SourceLine::name_of);
+        let place = format!(", in {}", row.place.as_deref().unwrap_or_default());
+        section.add("", format!("{function} {}", row.doing.trim_end_matches(&place)));
     }
-
-    #[test]
-    fn numbered_threads_that_do_the_same_share_a_row() {
-        let holder = ThreadRow { details: vec!["and holds it".into()], ..submitter(3, "waits") };
-        let threads =
-            [submitter(1, "waits"), submitter(2, "waits"), holder, submitter(4, "sleeps")];
-        let expected = [
-            &["  S2/submits-* (x2) waits"][..],
-            &["  S2/submits-3       waits, for 1.3 s", "    and holds it"],
-            &["  S2/submits-4       sleeps, for 1.4 s"],
-        ];
-        assert_eq!(shown(CauseKind::Check, CauseId::ClerkAnswered, &threads), expected);
-        assert_eq!(shown(CauseKind::Check, CauseId::ReadsLastWrite, &threads).len(), 0);
-    }
-
-    #[test]
-    fn only_threads_with_work_on_a_stuck_server_are_listed() {
-        let finding = |kind, id, server: &str| Finding {
-            servers: vec![server.to_owned()],
-            ..Finding::new(kind, id, explain::sentence!("verbatim", text = ""))
-        };
-        let waiting = submitter(1, "waits");
-        let idle = ThreadRow { is_idle_applier: true, ..waiting.clone() };
-        assert!(may_hold_up(&waiting, &finding(Kind::Stuck, "follower-left-behind", "S2")));
-        assert!(!may_hold_up(&waiting, &finding(Kind::Stuck, "follower-left-behind", "S1")));
-        assert!(!may_hold_up(&waiting, &finding(Kind::Slow, "slow-progress", "S2")));
-        assert!(!may_hold_up(&idle, &finding(Kind::Stuck, "follower-left-behind", "S2")));
-        assert!(may_hold_up(&idle, &finding(Kind::Stuck, "entry-not-applied", "S2")));
-    }
-
-    #[test]
-    fn idle_threads_are_left_out_unless_they_may_be_the_cause() {
-        let idle = [ThreadRow { is_idle_applier: true, ..submitter(1, "receives") }];
-        assert_eq!(shown(CauseKind::Check, CauseId::ClerkAnswered, &idle).len(), 0);
-        assert_eq!(shown(CauseKind::Check, CauseId::NoLeader, &idle).len(), 0);
-        assert_eq!(shown(CauseKind::Check, CauseId::NoAgreement, &idle).len(), 0);
-        assert_eq!(shown(CauseKind::Hang, CauseId::ClerkAnswered, &idle).len(), 1);
-    }
+    section
 }

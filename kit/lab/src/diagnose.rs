@@ -1,0 +1,195 @@
+//! Takes the steps that a learner would take after a failure, before its diagnosis is printed: it
+//! runs the step tests, repeats a failure from real threads in simulation, and looks for a race.
+//!
+//! The simulations are limited by their work, so that a simulated failure gets the same diagnosis
+//! on every machine. They take a few seconds. Ctrl-C skips what is left, and changes no verdict.
+
+use crate::language::say;
+use crate::report::console::{Console, Status};
+use crate::report::diagnosis::Label;
+use crate::report::failure::{Failure, Report};
+use crate::report::failures;
+use crate::run::artifacts::RunId;
+use crate::run::interrupt::{Interrupt, was_interrupted};
+use crate::run::profile::{is_appeal, is_grading};
+use crate::run::results::Results;
+use crate::run::simulate::is_slow_to_log;
+use crate::run::unit_tests::FailedStep;
+use crate::select::SelectedTest;
+use crate::session::{BuildOutput, Session};
+use crate::steps::test_steps;
+use course::{RaceSearch, Run, Seeds, Views, edition};
+use std::thread;
+
+/// One failure that is reported in full.
+pub struct Inquiry<'i> {
+    pub session: &'i Session<'i>,
+    pub built: &'i BuildOutput,
+    pub selected: &'i SelectedTest<'i>,
+}
+
+/// Prints the diagnoses of an invocation that has failed. The first failure is the one to fix, so
+/// it comes last, and gets the screen. Its verdict is printed before the kit looks for its cause.
+pub fn print_failures(
+    session: &Session,
+    built: &BuildOutput,
+    results: &mut Results,
+    console: &Console,
+    [summary, last]: [&str; 2],
+) {
+    let screen = session.screen().above(last);
+    console.print(&failures::others(&results.tests, console.colors, screen));
+    console.print(summary);
+    let Some((selected, failed)) = failures::first_with_test(&results.tests) else { return };
+    let selected = *selected;
+    let selected = &selected;
+    let failed = failed.clone();
+    let mut run = failed.clone();
+    let heading = Failure::new(selected, &run).heading(console.colors, screen.width);
+    console.print(&heading);
+    let also = failures::tests_like_first(&results.tests);
+    let Report { mut diagnosis, .. } = Inquiry { session, built, selected }.report(&mut run, &also);
+    if let Some(text) = failures::note_on_others(&results.tests) {
+        diagnosis.remark(Label::Note, text);
+    }
+    console.print(&(diagnosis.draw(console.colors, screen.above(&heading)) + last));
+    // The JSON contains the similar seed and the race.
+    let mut runs = results.tests.iter_mut().flat_map(|test| &mut test.runs);
+    if let Some(stored) = runs.find(|stored| **stored == failed) {
+        *stored = run;
+    }
+}
+
+impl Inquiry<'_> {
+    /// Examines a run that has just failed. From now on, commands show the run that the report
+    /// describes by default.
+    fn report(&self, run: &mut Run, also: &[&str]) -> Report {
+        let Inquiry { session, built, selected } = *self;
+        let runner = session.runner(built);
+        // The first failure may have stopped the similar run that was getting a log.
+        if session.arguments.first
+            && run.simulated.is_some()
+            && run.files.is_none()
+            && self.may_run()
+        {
+            runner.keep_full_log(selected, run);
+        }
+        let (step, similar) = thread::scope(|scope| {
+            let recorded = run.clone();
+            if run.simulated.is_none() && self.may_examine(run) {
+                // Without the replay, the report has the last events.
+                let runner = &runner;
+                scope.spawn(move || runner.complete_files(selected, &recorded).is_ok());
+            }
+            self.examine(run)
+        });
+        let describe = |run: &Run| {
+            // If this fails, the link still points to another failure.
+            let _ = run.files.as_ref().map(|kept| built.artifacts.point_latest_at(kept));
+            Failure { selected, run, also, step: step.as_ref() }.report(session.screen().width)
+        };
+        let own = describe(run);
+        if own.diagnosis.has_suspect() && !matches!(run.race, Some(RaceSearch::Found(_))) {
+            return own;
+        }
+        let Some(similar) = similar.and_then(|similar| self.keep(similar, run)) else { return own };
+        let mut simulated = describe(&similar);
+        if !simulated.diagnosis.has_suspect() {
+            let _ = run.files.as_ref().map(|kept| built.artifacts.point_latest_at(kept));
+            return own;
+        }
+        let seed = similar.seed;
+        let text = say!(
+            "this shows simulated seed {seed}, which fails in the same way",
+            "这里显示的是模拟的种子 {seed}，它以同样的方式失败"
+        );
+        simulated.diagnosis.remarks.insert(0, vec![(Label::Note, text)]);
+        simulated
+    }
+
+    /// Adds its race to a run. Returns the earliest step whose test fails too and, for a run on
+    /// real threads, a simulated run that fails like it.
+    pub fn examine(&self, run: &mut Run) -> (Option<FailedStep>, Option<Run>) {
+        let is_bug = run.verdict.is_failure() && run.open_task().is_none();
+        if !is_bug || !self.may_run() {
+            return (None, None);
+        }
+        let _status = Status::show(&say!(
+            "looking for the cause; Ctrl-C skips that",
+            "正在查找原因；按 Ctrl-C 可以跳过"
+        ));
+        thread::scope(|scope| {
+            let step = scope.spawn(|| self.failed_step());
+            let similar = self.simulate(run);
+            (step.join().unwrap_or_default(), similar)
+        })
+    }
+
+    /// The part of [`Inquiry::examine`] that needs no compiler.
+    pub fn simulate(&self, run: &mut Run) -> Option<Run> {
+        let Inquiry { session, built, selected } = *self;
+        if !self.may_examine(run) {
+            return None;
+        }
+        let runner = session.runner(built);
+        if run.simulated.is_some() {
+            run.race = runner.find_race(selected, run, built.profile);
+            return None;
+        }
+        let (search, similar) = runner.search_seed(selected, run, built.profile);
+        run.seed_search = search;
+        // A record cannot say what would have happened without a pause. `lab shrink` tries harder.
+        run.race = match &similar {
+            Some(similar) => runner.find_race(selected, similar, built.profile),
+            None => run.record_file().map(|_| RaceSearch::Unfinished),
+        };
+        similar
+    }
+
+    fn may_run(&self) -> bool {
+        if !was_interrupted() {
+            // The first failure, or the end of a search, has stopped all processes.
+            self.session.interrupt.supervisor.resume();
+        }
+        !was_interrupted()
+    }
+
+    fn may_examine(&self, run: &Run) -> bool {
+        let is_bug = run.verdict.is_failure() && run.open_task().is_none();
+        is_bug && self.session.arguments.request.views != Views::Off && self.may_run()
+    }
+
+    /// Returns the earliest step of the test's crate whose unit test fails. If there is none, it
+    /// tries the crates below.
+    pub fn failed_step(&self) -> Option<FailedStep> {
+        // The watch and a finish run the step tests before the graded ones.
+        if self.session.arguments.is_stage || is_grading() || is_appeal() || was_interrupted() {
+            return None;
+        }
+        // The Ctrl-C that has ended a stress run must not end these tests too.
+        let interrupt = match self.session.interrupt.signal() {
+            Some(_) => Interrupt::watch().ok()?,
+            None => self.session.interrupt.clone(),
+        };
+        let part = *edition().course.parts_named(self.selected.part.in_course()).first()?;
+        let crates = part.student_crates().into_iter().rev();
+        let mut crates = crates.take_while(|_| interrupt.signal().is_none());
+        crates.find_map(|name| test_steps(name, part, &interrupt, &self.built.artifacts).failed)
+    }
+
+    /// Simulates the seed that fails like a run on real threads again, and keeps it with its log.
+    /// If another seed has shown the race, it takes that seed.
+    fn keep(&self, similar: Run, real: &Run) -> Option<Run> {
+        let (seed, race) = match &real.race {
+            Some(RaceSearch::Found(race)) => (race.seed, real.race.clone()),
+            _ if is_slow_to_log(&similar) => return None,
+            _ => (similar.seed, None),
+        };
+        let runner = self.session.runner(self.built);
+        let logged = runner.simulate_with_log(self.selected, Seeds::one(seed)).ok()??;
+        let is_alike = logged.result.failure_cause().id == similar.failure_cause().id;
+        let id = RunId::simulated(&self.selected.test.name, seed);
+        let files = is_alike.then(|| self.built.artifacts.replace(logged.files, &id).ok())??;
+        Some(Run { files: Some(files), race, ..logged.result })
+    }
+}

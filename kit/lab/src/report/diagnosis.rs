@@ -1,0 +1,135 @@
+//! What the kit says about one failure, as a value. Every command builds one of these, and
+//! [`Diagnosis::draw`] prints it like an error of the compiler.
+
+mod draw;
+mod source;
+#[cfg(test)]
+mod tests;
+
+pub use draw::{command_line, draw_sections};
+pub use source::SourceLine;
+
+use serde::{Deserialize, Serialize};
+
+/// Each list begins with its most important item. A small screen shows only the first ones.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct Diagnosis {
+    /// A warning changes no verdict. Everything else is an error.
+    pub is_warning: bool,
+    /// The best-supported cause, or else what went wrong.
+    pub headline: String,
+    pub quotes: Vec<Quote>,
+    /// Where the headline points to if no line is quoted, as `file:line:column`.
+    pub origin: Option<String>,
+    /// The events that decide the case.
+    pub sections: Vec<Section>,
+    /// The remarks of one group are shown together, or not at all.
+    pub remarks: Vec<Vec<(Label, String)>>,
+    /// The command that repeats the failure.
+    pub again: Option<String>,
+    /// The command that helps most.
+    pub next: Option<String>,
+}
+
+/// A line of the learner's code.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Quote {
+    pub line: SourceLine,
+    pub reason: Reason,
+    /// What happened at this line, in a few words. It may be empty.
+    pub text: String,
+}
+
+/// Why a line is quoted. The strongest reason comes first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Reason {
+    /// The kit has observed that the failure needs this line.
+    Cause,
+    Guess,
+    /// The failure showed here, but the line may be correct.
+    Harm,
+}
+
+/// The labels of remarks, in the order in which their groups are printed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Label {
+    Harm,
+    Yours,
+    Expected,
+    Step,
+    Note,
+}
+
+/// A sentence, and the rows that belong to it.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct Section {
+    pub heading: String,
+    pub rows: Vec<Row>,
+}
+
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct Row {
+    /// What stands to the left of the text, such as its time.
+    pub margin: String,
+    pub text: String,
+    /// A small screen leaves out the rows with the highest ranks.
+    pub rank: usize,
+    /// A command or a path is never wrapped.
+    pub is_to_copy: bool,
+}
+
+impl Diagnosis {
+    pub fn new(headline: impl Into<String>) -> Diagnosis {
+        Diagnosis { headline: headline.into(), ..Diagnosis::default() }
+    }
+
+    /// Makes a cause the headline. The earlier headline becomes its harm.
+    pub fn lead_with(&mut self, cause: String) {
+        let harm = std::mem::replace(&mut self.headline, cause);
+        self.remark(Label::Harm, harm);
+    }
+
+    pub fn remark(&mut self, label: Label, text: impl Into<String>) {
+        self.remarks.push(vec![(label, text.into())]);
+    }
+
+    /// Quotes the line at `file:line`, unless it is quoted already or is not the learner's.
+    pub fn quote(&mut self, place: &str, reason: Reason, text: impl Into<String>) {
+        let Some(line) = SourceLine::at(place) else { return };
+        if self.quotes.iter().all(|quote| quote.line != line) {
+            self.quotes.push(Quote { line, reason, text: text.into() });
+        }
+    }
+
+    /// Whether a quoted line is a cause, or at least a guess.
+    pub fn has_suspect(&self) -> bool {
+        self.quotes.iter().any(|quote| quote.reason != Reason::Harm)
+    }
+}
+
+impl Section {
+    pub fn new(heading: impl Into<String>) -> Section {
+        Section { heading: heading.into(), rows: Vec::new() }
+    }
+
+    /// Adds a row that matters less than the earlier ones.
+    pub fn add(&mut self, margin: impl Into<String>, text: impl Into<String>) {
+        let rank = self.rows.len();
+        self.rows.push(Row { margin: margin.into(), text: text.into(), rank, is_to_copy: false });
+    }
+
+    /// Adds a row for each line, with that line's indentation.
+    pub fn with_lines<T: AsRef<str>>(mut self, lines: impl IntoIterator<Item = T>) -> Section {
+        for line in lines {
+            let line = line.as_ref();
+            let text = line.trim_start();
+            self.add(" ".repeat(line.len() - text.len()), text);
+        }
+        self
+    }
+
+    pub fn with_text_to_copy(mut self, text: String) -> Section {
+        self.rows.push(Row { text, is_to_copy: true, ..Row::default() });
+        self
+    }
+}

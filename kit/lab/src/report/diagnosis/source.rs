@@ -1,0 +1,119 @@
+//! Reads a line of the learner's code, with the lines that a reader needs around it.
+
+use course::{root, student_crates};
+use explain::Place;
+use serde::{Deserialize, Serialize};
+use std::fs;
+use std::ops::{Range, RangeInclusive};
+use std::path::{Component, Path};
+
+/// A statement is shown with at most this many of its other lines.
+const MAX_OTHER_LINES: usize = 2;
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SourceLine {
+    pub file: String,
+    /// Counts from 1.
+    pub number: usize,
+    /// The function around the line, if its indentation shows one.
+    pub function: Option<String>,
+    /// The numbers of the lines of its statement.
+    pub statement: RangeInclusive<usize>,
+    /// Where its code begins. It counts from 1.
+    pub column: usize,
+}
+
+impl SourceLine {
+    /// Reads the line at `file:line`. Returns `None` unless a student's crate contains that line.
+    pub fn at(place: &str) -> Option<SourceLine> {
+        let Place { file, line } = Place::parse(place)?;
+        let text = is_learners(&file).then(|| read(&file))??;
+        SourceLine::in_text(file, &text, line as usize)
+    }
+
+    pub(super) fn in_text(file: String, text: &str, number: usize) -> Option<SourceLine> {
+        let lines: Vec<&str> = text.lines().collect();
+        let index = number.checked_sub(1).filter(|index| *index < lines.len())?;
+        let is_unfinished = |line: &&&str| !code_of(line).ends_with([';', '{', '}', ',']);
+        let is_only_brackets = |line: &&&str| !line.contains(char::is_alphanumeric);
+        // A lock is often released at a closing brace, which says nothing without its statement.
+        let above = lines[1..=index].iter().rev().take_while(is_only_brackets).count();
+        let is_in_block =
+            |line: &&&str| line.trim() != "}" || indentation(line) >= indentation(lines[index]);
+        let following = lines[index + 1..].iter().take_while(is_in_block).count();
+        let below = lines[index..].iter().take_while(is_unfinished).take(following).count();
+        let statement = number - above.min(MAX_OTHER_LINES)..=number + below.min(MAX_OTHER_LINES);
+        let function = function_around(&lines[..=index]);
+        let column = 1 + lines[index].chars().take_while(|it| it.is_whitespace()).count();
+        Some(SourceLine { file, number, function, statement, column })
+    }
+
+    /// Names the function at `file:line`, or else that place.
+    pub fn name_of(place: &str) -> String {
+        let function = SourceLine::at(place).and_then(|line| line.function);
+        function.map_or(place.to_owned(), |function| format!("`{function}`"))
+    }
+}
+
+/// Whether a file is a source of a student's crate. Its step tests belong to the course.
+fn is_learners(file: &str) -> bool {
+    let path = Path::new(file);
+    let is_plain = path.components().all(|part| matches!(part, Component::Normal(_)));
+    let mut sources = student_crates().iter().map(|name| Path::new(name).join("src"));
+    let own = sources.find_map(|folder| path.strip_prefix(folder).ok());
+    is_plain && own.is_some_and(|own| !own.starts_with("steps") && own != Path::new("steps.rs"))
+}
+
+/// Returns a file without the indentation that these lines share, which a narrow screen needs.
+pub(super) fn unindented(file: &str, numbers: &[usize]) -> Option<String> {
+    let text = read(file)?;
+    let shown = text.lines().zip(1..).filter(|(_, number)| numbers.contains(number));
+    let shown = shown.filter(|(line, _)| !line.trim().is_empty());
+    let depth = shown.map(|(line, _)| indentation(line)).min()?;
+    let rest = |line: &str| line.get(depth.min(indentation(line))..).unwrap_or(line).to_owned();
+    Some(text.lines().map(|line| rest(line) + "\n").collect())
+}
+
+fn read(file: &str) -> Option<String> {
+    let text = fs::read_to_string(root().join(file)).ok()?;
+    Some(text.trim_start_matches('\u{feff}').to_owned())
+}
+
+/// Returns the bytes of a line's first word. A longer underline would leave no room for its label.
+pub(super) fn first_word(text: &str, number: usize) -> Option<Range<usize>> {
+    let mut lines = text.split_inclusive('\n');
+    let before: usize = lines.by_ref().take(number - 1).map(str::len).sum();
+    let line = lines.next()?.trim_end();
+    let code = line.trim_start();
+    let word = code.find(|it: char| !it.is_alphanumeric()).unwrap_or(code.len());
+    let start = before + indentation(line);
+    Some(start..start + word.max(code.chars().next().map_or(0, char::len_utf8)))
+}
+
+/// Returns the function that contains the last of these lines.
+fn function_around(lines: &[&str]) -> Option<String> {
+    let mut depth = usize::MAX;
+    for line in lines.iter().rev().filter(|line| !code_of(line).is_empty()) {
+        // A signature of several lines ends at the depth at which it begins.
+        let continues_signature =
+            line.trim_start().starts_with([')', '{']) || line.trim() == "where";
+        if indentation(line) >= depth || continues_signature {
+            continue;
+        }
+        // A closing brace is inside the block that opens at its own depth.
+        depth = indentation(line) + usize::from(line.trim_start().starts_with('}'));
+        let mut words = code_of(line).split(|it: char| !it.is_alphanumeric() && it != '_');
+        if words.any(|word| word == "fn") {
+            return words.next().filter(|name| !name.is_empty()).map(String::from);
+        }
+    }
+    None
+}
+
+fn code_of(line: &str) -> &str {
+    line.split("//").next().unwrap_or_default().trim()
+}
+
+fn indentation(line: &str) -> usize {
+    line.len() - line.trim_start().len()
+}

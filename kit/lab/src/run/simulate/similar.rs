@@ -1,0 +1,103 @@
+//! Searches for a simulated seed that fails like a given run.
+
+use crate::run::profile::Profile;
+use crate::run::runner::Runner;
+use crate::select::SelectedTest;
+use course::{CauseKind, Mode, Run, RunVerdict, SeedSearch, TestRequest};
+use std::time::{Duration, Instant};
+
+/// The work of a search for a seed, in scheduling points. It takes about two seconds.
+const UNOPTIMIZED_POINTS: u64 = 600_000;
+const OPTIMIZED_POINTS: u64 = 6_000_000;
+
+/// Starting a seed, and starting a process, count as this many points.
+const POINTS_PER_SEED: u64 = 2_000;
+const POINTS_PER_PROCESS: u64 = 20_000;
+
+/// A seed may need far more work than the reference does. This ends a search for real threads.
+const MAX_TIME: Duration = Duration::from_secs(3);
+
+/// `lab shrink` does this many times as much.
+pub(super) const THOROUGH_FACTOR: u32 = 10;
+
+/// Where a search begins, and when it gives up.
+pub(super) struct Limits {
+    pub first_seed: u64,
+    pub points: u64,
+    pub time: Duration,
+}
+
+pub(super) fn points_for(profile: Profile) -> u64 {
+    if profile == Profile::Optimized { OPTIMIZED_POINTS } else { UNOPTIMIZED_POINTS }
+}
+
+impl Runner<'_> {
+    /// Simulates the seeds from 0 on, for as long as a diagnosis can wait. Also returns the run of
+    /// the seed that it has found.
+    pub fn search_seed(
+        &self,
+        selected: &SelectedTest,
+        run: &Run,
+        profile: Profile,
+    ) -> (Option<SeedSearch>, Option<Run>) {
+        let limits = Limits { first_seed: 0, points: points_for(profile), time: MAX_TIME };
+        let (tried, similar) = self.search_within(selected, run, &limits);
+        let found = similar.as_ref().map(|similar| similar.seed);
+        ((tried > 0).then_some(SeedSearch { tried, found }), similar)
+    }
+
+    pub fn search_seed_thoroughly(
+        &self,
+        selected: &SelectedTest,
+        run: &Run,
+        profile: Profile,
+    ) -> (u64, Option<Run>) {
+        let points = points_for(profile) * u64::from(THOROUGH_FACTOR);
+        let limits = Limits { first_seed: 0, points, time: MAX_TIME * THOROUGH_FACTOR };
+        self.search_within(selected, run, &limits)
+    }
+
+    /// Returns how many seeds have ended, and the last of them if it fails like the run.
+    pub(super) fn search_within(
+        &self,
+        selected: &SelectedTest,
+        run: &Run,
+        limits: &Limits,
+    ) -> (u64, Option<Run>) {
+        let usual = selected.test.scheduling_points + POINTS_PER_SEED;
+        let request = TestRequest { mode: Mode::Sim, until_failure: true, ..self.request.clone() };
+        let deadline = Instant::now() + limits.time;
+        let mut tried = 0;
+        let mut left = limits.points;
+        while left > 0 && usual <= 4 * limits.points {
+            let time = deadline.saturating_duration_since(Instant::now());
+            let first = limits.first_seed.saturating_add(tried);
+            let seeds = format!("{first}..{}", first.saturating_add((left / usual).max(1)));
+            let Ok(seeds) = seeds.parse() else { break };
+            let Ok(outcome) = self.simulate_within(selected, seeds, &request, time) else { break };
+            let is_killed =
+                |seed: &Run| seed.verdict == RunVerdict::Timeout && seed.hash().is_none();
+            let has_ended = |seed: &&Run| seed.verdict.is_telling() && !is_killed(seed);
+            let ended: Vec<&Run> = outcome.results.iter().take_while(has_ended).collect();
+            tried += ended.len() as u64;
+            if let Some(similar) = ended.iter().find(|seed| fails_like(seed, run)) {
+                return (tried, Some((*similar).clone()));
+            }
+            let points = |seed: &&Run| seed.simulated.as_ref().and_then(|it| it.points);
+            let work =
+                ended.iter().map(|seed| points(seed).map_or(usual, |it| it + POINTS_PER_SEED));
+            left = left.saturating_sub(work.sum::<u64>() + POINTS_PER_PROCESS);
+            if ended.is_empty() || ended.len() < outcome.results.len() {
+                break;
+            }
+        }
+        (tried, None)
+    }
+}
+
+fn fails_like(seed: &Run, run: &Run) -> bool {
+    let one = seed.failure_cause();
+    let other = run.failure_cause();
+    let is_at_same_place = one.kind != CauseKind::Panic || one.place == other.place;
+    seed.verdict.is_failure() && one.id == other.id && is_at_same_place
+}
