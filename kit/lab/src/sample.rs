@@ -77,3 +77,10 @@ impl Drop for TempDirectory {
         let _ = fs::remove_dir_all(&self.0);
     }
 }
+
+/// Returns the `file:line` of the first line of the reference that contains this text.
+pub fn line_with(file: &str, text: &str) -> String {
+    let source = std::fs::read_to_string(course::root().join(file)).expect("a file of the tree");
+    let index = source.lines().position(|line| line.contains(text)).expect("the file has the text");
+    format!("{file}:{}", index + 1)
+}
