@@ -5,6 +5,7 @@ use crate::log::{OWN_LOGGER_ADVICE, is_about_own_logger};
 use crate::students_code::{students_frame, students_place};
 use course::{Cause, CauseKind};
 use labrt::source::frames_in_coroutine;
+use labrt::frames;
 use labrt::world::{Failure, FailureKind};
 use std::env;
 
@@ -64,21 +65,10 @@ fn students_frames(backtrace: &str) -> Vec<Frame> {
 /// Names a frame's function without its path and its type arguments: `get` for the line
 /// `12: raft::Log<T>::get`.
 fn frame(place: String, line: &str) -> Frame {
-    let path = line.split_once(": ").map_or(line, |(_, path)| path).trim();
-    let mut depth = 0;
-    let is_outside_brackets = |character: &char| {
-        depth += i32::from(*character == '<') - i32::from(*character == '>');
-        depth == 0 && *character != '>'
-    };
-    let path: String = path.replace("->", "").chars().filter(is_outside_brackets).collect();
-    // Windows writes `closure$0`.
-    let is_name = |part: &str| !part.contains(['{', '$']);
-    let mut parts = path.rsplit("::").filter(|part| !part.is_empty());
-    let name = parts.clone().find(|part| is_name(part));
-    let is_closure = !parts.next().is_some_and(is_name);
-    let function = match (name, is_closure) {
+    let frames::Frame { place, function, is_closure } = frames::Frame::new(place, line);
+    let function = match (function, is_closure) {
         (Some(name), true) => format!("a closure in {name}"),
-        (Some(name), false) => name.to_owned(),
+        (Some(name), false) => name,
         (None, _) => String::from("a closure"),
     };
     Frame { place, function, is_closure }

@@ -4,7 +4,7 @@
 use crate::panics::{Frame, frames_of_thread};
 use crate::run_context::RunContext;
 use course::{SortedMap, WaitingThreads, sorted};
-use labrt::world::{Failure, FailureKind, ThreadRow, ThreadTable};
+use labrt::world::{CycleThread, Failure, FailureKind, ThreadRow, ThreadTable};
 use std::backtrace::Backtrace;
 use std::path::Path;
 
@@ -39,6 +39,18 @@ impl RunContext {
             failure.message += &describe_call_of_test(&table, &frames).unwrap_or_default();
         }
         Failure { threads: add_callers(table, &frames).to_string(), ..failure }
+    }
+
+    /// The threads of a deadlock, as the run's record contains them.
+    pub(crate) fn cycle(&self) -> Vec<course::CycleThread> {
+        let threads = self.clues().cycle.map(|cycle| cycle.threads()).unwrap_or_default();
+        let convert = |CycleThread { took_at, waits_at, wanted_lock, call }| course::CycleThread {
+            took_at,
+            waits_at,
+            wanted_lock,
+            call,
+        };
+        threads.into_iter().map(convert).collect()
     }
 
     /// The table of the failure, as the run's record contains it.

@@ -13,9 +13,10 @@ use std::time::Duration;
 use crate::limits::STACK_BYTES;
 use crate::sim::world_rules::{LeftoverThreads, RunPurpose, WorldRules};
 use crate::sim::{Backend, LateKind, LatenessSettings, Policy, Schedule};
-use crate::world::{Failure, Options, World};
+use crate::world::{Failure, FailureClues, Options, World};
 #[expect(deprecated, reason = "programs of earlier releases call it")]
 pub use earlier::simulate;
+use report::Describe;
 #[cfg(unix)]
 pub(crate) use report::exit_if_stuck_in_own_process;
 pub(crate) use report::{complete_failure, note_foreign_lock_wait, report_pass};
@@ -57,6 +58,7 @@ pub struct Simulation {
     late: Option<LateKind>,
     leftovers: LeftoverThreads,
     on_failure: fn(u64, &Failure),
+    describe: Describe,
     purpose: Option<RunPurpose>,
 }
 
@@ -80,6 +82,7 @@ impl Simulation {
             late: None,
             leftovers: if cfg!(unix) { LeftoverThreads::Exit } else { LeftoverThreads::Stay },
             on_failure: |_, _| {},
+            describe: |failure, _| failure.to_string(),
             purpose: None,
         }
     }
@@ -154,6 +157,24 @@ impl Simulation {
         if let Err((seed, failure)) = runner.run_each(&mut seeds, &mut RunOutput::printed()) {
             runner.fail(seed, &failure, first_seed);
         }
+    }
+
+    /// Like [`run`](Simulation::run), but `describe` writes the report, in the run's own process.
+    ///
+    /// # Errors
+    /// The report of the first seed that fails. If the run's process has crashed, `describe` was
+    /// not called, and the first line says how the process ended.
+    #[doc(hidden)]
+    #[track_caller]
+    pub fn try_run(
+        self,
+        seeds: impl IntoIterator<Item = u64>,
+        body: impl Fn() + Clone + Send + 'static,
+        describe: fn(&Failure, &FailureClues) -> String,
+    ) -> Result<(), String> {
+        let runner = SeedRunner::new(Simulation { describe, ..self }, body);
+        let ended = runner.run_each(&mut seeds.into_iter(), &mut RunOutput::printed());
+        ended.map_err(|(_, failure)| failure.report)
     }
 
     fn create_world(&self, name: String, seed: u64) -> Arc<World> {

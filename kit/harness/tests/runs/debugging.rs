@@ -50,6 +50,27 @@ fn a_deadlock_in_an_argument_of_info_fails_every_run() {
 }
 
 #[test]
+fn a_double_lock_is_recorded_with_the_call_that_locks_again() {
+    fn read(count: &Mutex<u64>) -> u64 {
+        *count.lock()
+    }
+    const TAKEN: u32 = line!() + 3;
+    let scenario = || {
+        let count = Mutex::new(0);
+        let _held = count.lock();
+        read(&count);
+        FIGURES
+    };
+    everywhere(scenario, |left| {
+        let place = |line| format!("kit/harness/tests/runs/debugging.rs:{line}");
+        let cycle = &left.ended[0].failed_at.as_ref().unwrap().cycle;
+        let [thread] = &cycle[..] else { panic!("{cycle:?}") };
+        assert_eq!(thread.took_at, Some(place(TAKEN)));
+        assert_eq!(thread.call, Some((place(TAKEN + 1), "read".into())));
+    });
+}
+
+#[test]
 fn a_deadlock_in_the_display_of_info_fails_every_run() {
     let scenario = || {
         let shared = Shared::default();

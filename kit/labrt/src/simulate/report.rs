@@ -9,7 +9,7 @@ use super::columns::events_in_columns;
 use crate::sim::Engine;
 use crate::sim::guard::bypass;
 use crate::sim::world_rules::LeftoverThreads;
-use crate::world::{Failure, FailureKind};
+use crate::world::{Failure, FailureClues, FailureKind};
 
 /// The first byte of a report's file. A run that has not written it has not ended by itself.
 #[derive(Clone, Copy)]
@@ -41,10 +41,13 @@ const STATICS_NOTE: &str = "  note     this run shares its statics with other ru
 /// Where the report goes, if this process exists for one run.
 static REPORT_FILE: OnceLock<File> = OnceLock::new();
 
-/// The seed of this process's only run, and the function to call before a failure ends the process.
-pub(super) static FAILURE_HOOK: OnceLock<(u64, FailureHook)> = OnceLock::new();
+/// The seed of this process's only run, and the functions to call before a failure ends it.
+pub(super) static FAILURE_HOOK: OnceLock<(u64, FailureHook, Describe)> = OnceLock::new();
 
 pub(super) type FailureHook = fn(u64, &Failure);
+
+/// Writes the report of a failure.
+pub(super) type Describe = fn(&Failure, &FailureClues) -> String;
 
 static WAITED_FOR_FOREIGN_LOCK: AtomicBool = AtomicBool::new(false);
 
@@ -75,7 +78,7 @@ pub(crate) fn complete_failure(engine: &Engine, mut failure: Failure) -> Failure
     let follows_short_timeout = engine.world().follows_short_timeout();
     let verdict =
         if follows_short_timeout { Verdict::FailedAfterShortTimeout } else { Verdict::Failed };
-    exit_if_own_process(&failure, verdict);
+    exit_if_own_process(&failure, &engine.world().clues(), verdict);
     failure
 }
 
@@ -87,21 +90,23 @@ pub(crate) fn exit_if_stuck_in_own_process(failure: &Failure) {
     let backtrace = format!("{}\n{events}", failure.backtrace.as_deref().unwrap_or_default());
     exit_if_own_process(
         &Failure { backtrace: Some(backtrace), ..failure.clone() },
+        &FailureClues::default(),
         Verdict::Failed,
     );
 }
 
 /// Reports the failure and ends the process, if it exists only for this run.
-fn exit_if_own_process(failure: &Failure, verdict: Verdict) {
+fn exit_if_own_process(failure: &Failure, clues: &FailureClues, verdict: Verdict) {
     let is_doubtful = WAITED_FOR_FOREIGN_LOCK.load(Ordering::Relaxed);
     if REPORT_FILE.get().is_some() {
-        if let Some((seed, hook)) = FAILURE_HOOK.get() {
-            bypass(|| hook(*seed, failure));
-        }
-        report_and_exit(
-            if is_doubtful { Verdict::Doubtful } else { verdict },
-            &failure.to_string(),
-        );
+        let report = match FAILURE_HOOK.get() {
+            Some((seed, hook, describe)) => bypass(|| {
+                hook(*seed, failure);
+                describe(failure, clues)
+            }),
+            None => failure.to_string(),
+        };
+        report_and_exit(if is_doubtful { Verdict::Doubtful } else { verdict }, &report);
     }
 }
 

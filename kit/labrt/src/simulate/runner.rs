@@ -78,12 +78,13 @@ impl<F: Fn() + Clone + Send + 'static> SeedRunner<F> {
     fn run_seed(&self, seed: u64) -> Result<(), RunFailure> {
         let world = self.settings.create_world(self.name.clone(), seed);
         if self.settings.leftovers == LeftoverThreads::Exit {
-            FAILURE_HOOK.get_or_init(|| (seed, self.settings.on_failure));
+            FAILURE_HOOK.get_or_init(|| (seed, self.settings.on_failure, self.settings.describe));
         }
         let Err(failure) = sim::run_world(&world, self.body.clone()).result else { return Ok(()) };
         (self.settings.on_failure)(seed, &failure);
         let follows_short_timeout = world.follows_short_timeout();
-        Err(RunFailure { report: failure.to_string(), follows_short_timeout })
+        let report = (self.settings.describe)(&failure, &world.clues());
+        Err(RunFailure { report, follows_short_timeout })
     }
 
     /// Panics with the report of a seed.

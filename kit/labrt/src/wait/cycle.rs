@@ -7,6 +7,7 @@
 //! it. So a cycle through a channel is reported only after it has stood for a while. On the OS, the
 //! same holds for a cycle through a reader that a waiting writer holds off.
 
+use std::backtrace::Backtrace;
 use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::io::{self, Write as _};
@@ -16,9 +17,10 @@ use std::sync::atomic::{Ordering, fence};
 use std::time::Duration;
 
 use super::names::ThreadNames;
-use super::{AwaitedLock, WaitKind, file_line};
+use super::{AwaitedLock, CycleThread, WaitCycle, WaitKind, file_line};
 use crate::record::{self, Kind, Operation};
 use crate::runtime::current_sim;
+use crate::sim::guard::bypass;
 use crate::thread_info::{ThreadInfo, ThreadNumber};
 use crate::world::{FailureKind, World};
 
@@ -50,6 +52,23 @@ pub(crate) fn fail_on_cycle(info: &Arc<ThreadInfo>) {
             process::abort()
         }
     }
+}
+
+/// Returns the cycle that the calling thread has closed, if there is one.
+pub(crate) fn cycle_of_this_thread() -> Option<WaitCycle> {
+    let start = ThreadInfo::find(ThreadInfo::try_current()?.number)?;
+    let cycle = find_cycle(&start, None)?;
+    let mut threads = vec![CycleThread::default(); cycle.len()];
+    for (index, (info, _)) in cycle.iter().enumerate() {
+        let slot = info.wait_slot.lock();
+        let wait = slot.wait.as_ref()?;
+        threads[index].waits_at = file_line(wait.site);
+        if let WaitKind::Lock(lock) = &wait.kind {
+            threads[index].wanted_lock = Some(lock.name());
+            threads[(index + 1) % cycle.len()].took_at = lock.taken_at().map(file_line);
+        }
+    }
+    Some(WaitCycle { threads, stack: Arc::new(bypass(Backtrace::force_capture)) })
 }
 
 impl AwaitedLock {

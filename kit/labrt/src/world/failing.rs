@@ -8,7 +8,10 @@ use super::{Failure, FailureClues, FailureKind, Options, World, panic_hook};
 use crate::record::{self, Kind, Operation};
 use crate::simulate::complete_failure;
 use crate::thread_info::{CurrentThread, ThreadInfo};
-use crate::wait::{ThreadTable, describe_lasting_cycle, lock_held_in_call, report, report_stuck};
+use crate::wait::{
+    ThreadTable, cycle_of_this_thread, describe_lasting_cycle, lock_held_in_call, report,
+    report_stuck,
+};
 
 /// A cycle through a channel counts as a deadlock after this time.
 const CHANNEL_CYCLE_TIMEOUT: Duration = Duration::from_secs(1);
@@ -140,6 +143,7 @@ impl World {
                 && ThreadInfo::try_current().is_some_and(was_refused),
             follows_short_timeout: failure.kind == FailureKind::Panic
                 && self.engine.as_ref().is_some_and(|engine| engine.has_missed_short_timeout()),
+            cycle: (failure.kind == FailureKind::Deadlock).then(cycle_of_this_thread).flatten(),
         }
     }
 }

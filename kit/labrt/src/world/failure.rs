@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::World;
 use crate::thread_info::ThreadInfo;
-use crate::wait::ThreadTable;
+use crate::wait::{ThreadTable, WaitCycle};
 
 /// What kind of thing went wrong.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -66,6 +66,8 @@ pub struct FailureClues {
     pub is_thread_refused: bool,
     /// Whether the failure is a panic after a short timeout, which late threads may have caused.
     pub follows_short_timeout: bool,
+    /// The threads of a deadlock, if they wait for each other's locks or ends.
+    pub cycle: Option<WaitCycle>,
 }
 
 impl Failure {
@@ -90,6 +92,11 @@ impl Failure {
 }
 
 impl World {
+    /// Returns the clues of the first failure, or empty ones.
+    pub(crate) fn clues(&self) -> FailureClues {
+        self.clues.get().cloned().unwrap_or_default()
+    }
+
     /// See [`FailureClues::follows_short_timeout`].
     pub(crate) fn follows_short_timeout(&self) -> bool {
         self.clues.get().is_some_and(|clues| clues.follows_short_timeout)
