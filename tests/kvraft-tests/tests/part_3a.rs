@@ -93,7 +93,7 @@ fn one_partition_3a() {
         start("reader", READ, reader, done, |client| drop(client.get("1")));
         if let Ok(what) = ends.recv_timeout(NO_PROGRESS) {
             proved_wrong();
-            cluster.fail(failure!(MinorityStalls, "{what} returned in a minority"));
+            cluster.fail(failure!(MinorityStalls, "{what} returned without a majority"));
         }
         free.check("1", "14");
         free.put("1", "16");

@@ -57,7 +57,7 @@ fn one_partition_4b() {
         for task in &mut waiting {
             let has_ended = task.ends_within(Duration::ZERO);
             cluster.ensure(!has_ended, || {
-                failure!(MinorityStalls, "{} has ended in a minority", task.what())
+                failure!(MinorityStalls, "{} has returned without a majority", task.what())
             });
         }
         of_majority.expect("1", Some(("14", version)));

@@ -158,7 +158,7 @@ impl KvClerk for Client {
         if done.answer == Err(PutError::Maybe) && !has_repeated && !has_waited {
             let failure = failure!(
                 MaybeOnlyInDoubt,
-                "client {number} put {key:?} at version {version}, and got Maybe after one call"
+                "client {number} put {key:?} at version {version}, and got Maybe without a retry"
             );
             history.cluster.fail(failure.with_evidence([done.event]));
         }

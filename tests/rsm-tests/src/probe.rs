@@ -59,7 +59,8 @@ impl Replicas {
                 let (last, asked) = (self.server_name(last), names(&asked));
                 failure!(
                     AsksLastLeaderFirst,
-                    "{last} had answered last, but the client asked {asked}"
+                    "the client did not begin with {last}, which had answered last: it asked \
+                     {asked}"
                 )
             });
         }

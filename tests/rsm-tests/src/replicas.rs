@@ -151,7 +151,7 @@ impl Replicas {
                 let seconds = limit.as_secs();
                 self.fail(failure!(
                     LeaderAnswers,
-                    "{left} of {count} commands have no answer after {seconds} s"
+                    "no leader has answered {left} of {count} submitted commands in {seconds} s"
                 ))
             };
             term = self.term_of(leader);
@@ -187,7 +187,8 @@ impl Replicas {
                 let names = [0, *server].map(|server| self.server_name(server));
                 self.fail(failure!(
                     SameCommands,
-                    "at position {position}, {} has {one} and {} has {other}",
+                    "the applied commands differ at position {position}: {} has {one} and {} has \
+                     {other}",
                     names[0],
                     names[1]
                 ));
@@ -216,7 +217,7 @@ impl Replicas {
             self.ensure(is_deposed && rounds.next().is_some(), || {
                 failure!(
                     EveryCommandApplied,
-                    "{server} lacks command {last} {} s after it was answered",
+                    "{server} has not applied command {last} {} s after it was answered",
                     SOON.as_secs()
                 )
             });
@@ -293,7 +294,8 @@ impl Submits {
                 let (waiting, server) = (self.count - self.returned, &self.server);
                 replicas.fail(failure!(
                     SubmitReturns,
-                    "{waiting} of {} to {server} are still waiting {} s after {what}",
+                    "{waiting} of {} calls of `submit` on {server} have not returned {} s after \
+                     {what}",
                     self.count,
                     within.as_secs()
                 ))
@@ -312,7 +314,7 @@ impl Submits {
             let server = &self.server;
             failure!(
                 SubmitOwnAnswer,
-                "on {server}, command {command} got the answer of command {answered}"
+                "on {server}, `submit` of command {command} got the answer of command {answered}"
             )
         });
         self.answered += 1;
@@ -340,7 +342,7 @@ fn check_answers(journal: &Journal, answered: &BTreeMap<u64, usize>) -> Result<(
         if let Some(before) = positions.insert(*command, position) {
             return Err(failure!(
                 CommandAppliedOnce,
-                "command {command} is at position {before} and at {position}"
+                "command {command} was applied twice, at positions {before} and {position}"
             ));
         }
     }

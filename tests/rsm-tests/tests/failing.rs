@@ -19,8 +19,8 @@ fn submits_that_still_wait_are_counted() {
     };
     for (failure, _) in failures(1..2, scenario) {
         let (told, _servers) = failure.message.split_once('\n').expect("the servers follow");
-        assert!(told.starts_with("every submit returns: 7 of 7 to S"), "{told}");
-        assert!(told.ends_with(" are still waiting 1 s after they were submitted"), "{told}");
+        assert!(told.starts_with("every submit returns: 7 of 7 calls of `submit` on S"), "{told}");
+        assert!(told.ends_with(" have not returned 1 s after they were submitted"), "{told}");
     }
 }
 
@@ -54,8 +54,8 @@ fn a_cluster_without_a_majority_answers_nothing() {
     for (failure, _) in failures(1..2, scenario) {
         let told = failure.message.lines().next().unwrap_or_default();
         assert!(
-            told == "a leader answers: 5 of 5 commands have no answer after 10 s"
-                || told.starts_with("every submit returns: 5 of 5 to S"),
+            told == "a leader answers: no leader has answered 5 of 5 submitted commands in 10 s"
+                || told.starts_with("every submit returns: 5 of 5 calls of `submit` on S"),
             "{failure}"
         );
     }

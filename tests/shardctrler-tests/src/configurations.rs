@@ -87,20 +87,20 @@ fn check_same(first: &Config, now: &Config) -> Result<(), CheckFailure> {
 fn check_members(config: &Config) -> Result<(), CheckFailure> {
     if config.number == 0 && (config.shards != [Gid(0); SHARDS] || !config.groups.is_empty()) {
         let config = in_words(config);
-        return Err(failure!(ConfigurationZeroEmpty, "configuration 0 is {config}"));
+        return Err(failure!(ConfigurationZeroEmpty, "configuration 0 is not empty: {config}"));
     }
     for (shard, gid) in config.shards.iter().enumerate() {
         let Config { number, groups, .. } = config;
         if groups.is_empty() && *gid != Gid(0) {
             return Err(failure!(
                 ShardsUnassigned,
-                "in configuration {number}, shard {shard} belongs to group {gid}"
+                "configuration {number} has no groups, but gives shard {shard} to group {gid}"
             ));
         }
         if !groups.is_empty() && !groups.contains_key(gid) {
             return Err(failure!(
                 ShardOwnerExists,
-                "in configuration {number}, shard {shard} belongs to group {gid}: {}",
+                "configuration {number} gives shard {shard} to group {gid}, which it lacks: {}",
                 in_words(config)
             ));
         }
@@ -123,8 +123,12 @@ fn check_change(before: &Config, after: &Config) -> Result<(), CheckFailure> {
         return Ok(());
     }
     let (id, found) = match (the_groups_stay, is_even) {
-        (true, _) => (CauseId::MoveChangesOneShard, format!("{moved} shards moved")),
-        (false, false) => (CauseId::ShardsBalanced, format!("{moved} shards moved")),
+        (true, _) => {
+            (CauseId::MoveChangesOneShard, format!("{moved} shards moved, but the groups stayed"))
+        }
+        (false, false) => {
+            (CauseId::ShardsBalanced, format!("{moved} shards moved, but the shares are uneven"))
+        }
         (false, true) => {
             let found = format!("{moved} shards moved, but {fewest} would be enough");
             (CauseId::FewestMoves, found)

@@ -157,7 +157,10 @@ impl Groups {
         await_shrinking(|| bytes().saturating_sub(most));
         let bytes = bytes();
         self.ensure(bytes <= most, || {
-            failure!(OldShardDeleted, "the disks hold {bytes} bytes in total (limit {most})")
+            failure!(
+                OldShardDeleted,
+                "after the moves of shards, the disks hold {bytes} bytes (limit {most})"
+            )
         });
     }
 

@@ -77,7 +77,10 @@ impl Controller {
         let failure = if !was_asked_for {
             failure!(ChangeTakesEffect, "a query returns {found}, which nobody has asked for")
         } else if first_seen != config {
-            failure!(ConfigurationImmutable, "a query returns {found}, after {earlier}")
+            failure!(
+                ConfigurationImmutable,
+                "a query returns {found}, but an earlier one returned {earlier}"
+            )
         } else if config.number < latest {
             failure!(QuerySeesChanges, "a query returns {found}, after configuration {latest}")
         } else {

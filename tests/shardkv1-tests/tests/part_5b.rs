@@ -26,7 +26,10 @@ fn join_leave_5b() {
             let mut change = deployment.begin_change(&new);
             let has_ended = change.ends_within(Duration::from_secs(2));
             deployment.ensure(!has_ended, || {
-                failure!(ChangeWaitsForGroup, "the change has ended, although group {down} is down")
+                failure!(
+                    ChangeWaitsForGroup,
+                    "`change_config_to` has returned, although group {down} is down"
+                )
             });
             deployment.bring_up(down);
             change.finish(&deployment);

@@ -76,7 +76,10 @@ fn partition_controller_join_5c() {
         let mut change = deployment.begin_change(&new);
         let has_ended = change.ends_within(Duration::from_secs(1));
         deployment.ensure(!has_ended, || {
-            failure!(ChangeWaitsForGroup, "the change has ended, although group 2 is down")
+            failure!(
+                ChangeWaitsForGroup,
+                "`change_config_to` has returned, although group 2 is down"
+            )
         });
         change.cut_off(&deployment);
         deployment.bring_up(2);
