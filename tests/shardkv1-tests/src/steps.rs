@@ -128,7 +128,8 @@ impl Deployment {
             let key = keys.only(|key| key == key_in("k", shard));
             let mut client = self.make_client();
             let what = format!("a get in shard {shard} of group {owner}");
-            let get = Task::start(what, move || key.verify(&mut client));
+            let number = client.number();
+            let get = Task::start(what, move || key.verify(&mut client)).of_client(number);
             if owner == gid { &mut blocked } else { &mut served }.push(get);
         }
         for get in served {
