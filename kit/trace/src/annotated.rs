@@ -8,7 +8,7 @@ use crate::file::{StepLabel, Trace};
 use crate::states;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::{Deref, Not};
+use std::ops::{Deref, Not, RangeInclusive};
 
 /// The fields of a line for which an [`Event`] has no place.
 #[doc(hidden)]
@@ -53,6 +53,10 @@ pub struct AnnotatedTrace {
     /// The records of the file of states that belongs to the events, if there is one.
     #[doc(hidden)]
     pub states: Vec<states::Record>,
+    /// The ranges of event numbers in which only routine may be missing, such as Raft's messages.
+    /// No operation of a client and no request or reply of a service is missing in them.
+    #[doc(hidden)]
+    pub thinned: Vec<RangeInclusive<u64>>,
 }
 
 impl AnnotatedTrace {
@@ -110,6 +114,7 @@ impl From<Trace> for AnnotatedTrace {
             denials: BTreeSet::new(),
             about: BTreeMap::new(),
             states: Vec::new(),
+            thinned: Vec::new(),
         }
     }
 }

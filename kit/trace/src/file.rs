@@ -17,6 +17,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Write};
+use std::ops::RangeInclusive;
 use std::path::Path;
 
 /// The name of the file in the directory of a test's run.
@@ -38,6 +39,9 @@ struct FirstLine {
     format_version: u32,
     #[serde(flatten)]
     header: Header,
+    /// See [`AnnotatedTrace::thinned`].
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    thinned: Vec<RangeInclusive<u64>>,
 }
 
 pub struct Writer<W: Write> {
@@ -68,7 +72,7 @@ pub struct StepLabel {
 
 impl Trace {
     /// Returns the number of the run's events that the file lacks. Runs on real threads keep only
-    /// their last events.
+    /// some of their events.
     #[must_use]
     pub fn missing(&self) -> u64 {
         let last = self.events.last().map_or(0, |event| event.number);
@@ -81,8 +85,19 @@ impl<W: Write> Writer<W> {
     ///
     /// # Errors
     /// If the first line cannot be written.
-    pub fn begin(mut out: W, header: Header, limit: usize) -> io::Result<Writer<W>> {
-        let mut line = serde_json::to_vec(&FirstLine { format_version: VERSION, header })?;
+    pub fn begin(out: W, header: Header, limit: usize) -> io::Result<Writer<W>> {
+        Writer::begin_thinned(out, header, Vec::new(), limit)
+    }
+
+    /// Like [`begin`](Writer::begin), for a file with [`AnnotatedTrace::thinned`] ranges.
+    #[doc(hidden)]
+    pub fn begin_thinned(
+        mut out: W,
+        header: Header,
+        thinned: Vec<RangeInclusive<u64>>,
+        limit: usize,
+    ) -> io::Result<Writer<W>> {
+        let mut line = serde_json::to_vec(&FirstLine { format_version: VERSION, header, thinned })?;
         line.push(b'\n');
         out.write_all(&line)?;
         Ok(Writer { out, left: limit.saturating_sub(line.len()) })
@@ -213,8 +228,10 @@ fn read_lines(
         Err(error) if is_too_long(&error) => Err(io::Error::other(format!("not a trace: {error}"))),
         first => first,
     }?;
-    let header = read_header(&first, number).map_err(io::Error::other)?;
+    let FirstLine { header, thinned, .. } =
+        read_header(&first, number).map_err(io::Error::other)?;
     let mut trace = AnnotatedTrace::from(Trace { header, events: Vec::new(), cut_off: None });
+    trace.thinned = thinned;
     let mut answers = BTreeMap::new();
     while let Some(line) = lines.next() {
         let (problem, damaged) = match line {
@@ -261,7 +278,7 @@ fn unread_failure(
 }
 
 #[inline]
-fn read_header(line: &[u8], number: u64) -> Result<Header, String> {
+fn read_header(line: &[u8], number: u64) -> Result<FirstLine, String> {
     #[derive(Deserialize)]
     struct Version {
         raftlab_trace: u32,
@@ -274,7 +291,8 @@ fn read_header(line: &[u8], number: u64) -> Result<Header, String> {
              trace with the kit that wrote it"
         ));
     }
-    let FirstLine { header, .. } = serde_json::from_slice(line).map_err(not_a_trace)?;
+    let first: FirstLine = serde_json::from_slice(line).map_err(not_a_trace)?;
+    let header = &first.header;
     if header.servers > MOST_SERVERS {
         let count = header.servers;
         return Err(format!("the trace has too many servers: {count} (limit {MOST_SERVERS})"));
@@ -287,7 +305,7 @@ fn read_header(line: &[u8], number: u64) -> Result<Header, String> {
             header.servers
         ));
     }
-    Ok(header)
+    Ok(first)
 }
 
 #[cfg(test)]
