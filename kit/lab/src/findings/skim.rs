@@ -2,6 +2,7 @@
 //! a minute leaves 40 MB of events. Most are Raft's, and parsing them takes longer than the run.
 
 use course::{CauseId, Run, SortedMap, SortedSet};
+use std::ops::RangeInclusive;
 use std::path::Path;
 use trace::file::{self, AnnotatedTrace};
 use trace::{Append, Entries as _, Event, EventKind, Fact};
@@ -37,9 +38,11 @@ fn read_needed(path: &Path, end_bytes: u64) -> Option<AnnotatedTrace> {
     let mut left = path.metadata().ok()?.len();
     let mut with_snapshot = SortedSet::new();
     let mut last_messages = SortedMap::new();
+    let mut unbroken = Vec::new();
     let mut is_wanted = |line: &[u8]| {
         left = left.saturating_sub(line.len() as u64 + 1);
         let line = String::from_utf8_lossy(line);
+        extend_ranges(&mut unbroken, &line);
         let is_wanted = left < end_bytes || is_needed(&line, &mut with_snapshot);
         if !is_wanted && let Some(link) = link_of(&line) {
             last_messages.insert(link, line.into_owned());
@@ -47,12 +50,23 @@ fn read_needed(path: &Path, end_bytes: u64) -> Option<AnnotatedTrace> {
         is_wanted
     };
     let mut trace = file::read_chosen(path, &mut is_wanted).ok()?;
+    trace.thinned.extend(unbroken);
     let events = &mut trace.trace.events;
     for line in last_messages.values() {
         let event: Event = serde_json::from_str(line).ok()?;
         events.insert(events.partition_point(|known| known.number < event.number), event);
     }
     Some(trace)
+}
+
+/// Adds the event of this line to the ranges in which the file lacks no event.
+fn extend_ranges(ranges: &mut Vec<RangeInclusive<u64>>, line: &str) {
+    let field = line.strip_prefix("{\"number\":").and_then(|rest| rest.split(',').next());
+    let Some(number) = field.and_then(|digits| digits.parse::<u64>().ok()) else { return };
+    match ranges.last_mut() {
+        Some(last) if number.checked_sub(1) == Some(*last.end()) => *last = *last.start()..=number,
+        _ => ranges.push(number..=number),
+    }
 }
 
 /// For a request, or a reply that accepts one, returns its sender, receiver and RPC, and whether it

@@ -40,3 +40,21 @@ fn the_last_messages_on_each_link_are_kept() {
     let commit = |event: &Event| Some(Append::of(event.what.call()?.fact.as_ref()?)?.commit);
     assert_eq!(Vec::from_iter(skimmed.events.iter().filter_map(commit)), [1, 1]);
 }
+
+#[test]
+fn a_gap_in_the_file_is_not_mistaken_for_skipped_routine() {
+    let trace = trace_text::trace("not started\n-- a\n-- b\n-- missing\n-- c");
+    let file = tempfile::NamedTempFile::new().expect("a temporary file");
+    let mut writer = file::Writer::begin(file.as_file(), trace.header, usize::MAX).expect("space");
+    trace.events.iter().filter(|event| event.number != 3).for_each(|event| writer.write(event));
+    assert_eq!(read_needed(file.path(), 0).expect("a trace").thinned, [1..=2, 4..=4]);
+}
+
+#[test]
+fn a_file_from_real_threads_says_where_only_routine_is_missing() {
+    let header = trace_text::trace("not started").header;
+    let file = tempfile::NamedTempFile::new().expect("a temporary file");
+    file::Writer::begin_thinned(file.as_file(), header, vec![1..=9, 20..=29], usize::MAX)
+        .expect("space");
+    assert_eq!(read_needed(file.path(), 0).expect("a trace").thinned, [1..=9, 20..=29]);
+}
