@@ -1,8 +1,8 @@
 //! The story of the thing that failed in a service: a key, a lock, a shard, a call or a submit.
 //! Each row was seen in the run, and none blames anything.
 //!
-//! A story is a fixed list of rules, each of which gives a few rows. A small screen loses the rows
-//! of the last rules first.
+//! A story is a fixed list of rules, each of which gives a few rows. A screen shows only the first
+//! six or so, so the rules whose rows decide a case come first.
 
 use crate::shards::{self, Chain, Wanted};
 use crate::{Detail, Evidence, Finding, Kind, Sentence, Value, sentence};
@@ -14,6 +14,7 @@ use trace::Event;
 
 mod attempts;
 mod chain;
+mod changes;
 mod contents;
 mod disks;
 mod exchange;
@@ -37,12 +38,14 @@ const MAX_ROWS: usize = 16;
 
 type Rule = for<'t> fn(&Timeline<'t>, &Subject<'t>) -> Vec<Row<'t>>;
 
-const RULES: [Rule; 15] = [
+const RULES: [Rule; 17] = [
     replicas::disagreements,
     moves::evidence,
+    operations::first_and_last,
+    changes::skipped_move,
+    attempts::retries_and_writes,
     operations::named,
     moves::last_owner,
-    attempts::retries_and_writes,
     attempts::with_same_numbers,
     moves::irregular_requests,
     surroundings::lock_steps,
@@ -54,6 +57,10 @@ const RULES: [Rule; 15] = [
     surroundings::leaders_and_partitions,
     moves::earlier_moves,
 ];
+
+/// These rules show how a client came to wait for a shard.
+const BEGINNING_OF_SHARDS_WAIT: [Rule; 4] =
+    [moves::at_asked_group, moves::last_owner, surroundings::fate_of_asked_group, moves::last_move];
 
 struct Story<'t> {
     heading: Sentence,
@@ -80,9 +87,17 @@ pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
     let (chain, clue) = shards::find(evidence, wanted).unzip();
     let both = timeline.as_ref().zip(subject.as_ref());
     let mistakes = Vec::from_iter(both.and_then(|(all, own)| replicas::mistake(all, own)));
+    let excuse = timeline.as_ref().and_then(|timeline| missing_beginning(timeline, &cause));
     let story = timeline.and_then(|timeline| story(evidence, timeline, subject, chain.as_ref()));
     let story = story.map(|story| Finding { mistakes, ..story.into_finding() });
-    clue.into_iter().chain(story).collect()
+    clue.into_iter().chain(story.or(excuse)).collect()
+}
+
+/// Says why a wait may have no story.
+fn missing_beginning(timeline: &Timeline<'_>, cause: &Cause) -> Option<Finding> {
+    let is_wait = CauseId::from_id(&cause.id)?.is_of_open_call();
+    let text = sentence!("story-incomplete", since = timeline.complete_since);
+    (is_wait && !timeline.gaps.is_empty()).then(|| Finding::new(Kind::Note, "story-missing", text))
 }
 
 fn told_by_test(told: &ToldStory) -> Finding {
@@ -147,20 +162,25 @@ fn story_of_subject<'t>(
         timeline = Timeline::of(timeline.trace, timeline.between(0, last));
     }
     let heading = heading::of(&timeline, subject);
-    let mut story = waiting::story(&timeline, subject, &heading, threads)
-        .unwrap_or(Story { heading, rows: Vec::new() });
+    let apply = |rules: &[Rule]| Vec::from_iter(rules.iter().flat_map(|it| it(&timeline, subject)));
+    let mut rows = Vec::new();
+    let mut wait = waiting::of(&timeline, subject, &heading, threads);
+    rows.extend(wait.as_mut().and_then(|wait| wait.request.take()));
     // Only the client's main request matters more than the move that it may be waiting for.
-    let second = story.rows.len().min(1);
     if let Some(chain) = chain.filter(|_| subject.until.is_none()) {
-        story.rows.truncate(second);
-        story.rows.extend(chain::rows(&timeline, chain, subject.shard));
-        return story;
+        rows.extend(chain::rows(&timeline, chain, subject.shard));
+        return Story { heading: wait.map_or(heading, |wait| wait.heading), rows };
     }
-    if subject.waiting.is_some() && subject.shard.is_some() {
-        story.rows.splice(second..second, moves::last_move(&timeline, subject));
-    }
-    story.rows.extend(RULES.iter().flat_map(|rule| rule(&timeline, subject)));
-    story
+    let Some(wait) = wait else { return Story { heading, rows: apply(&RULES) } };
+    let skipped = changes::skipped_move(&timeline, subject);
+    // The moves that have taken place would only distract from one that has not.
+    let shows_moves = subject.shard.is_some() && skipped.is_empty();
+    let beginning = if shows_moves { apply(&BEGINNING_OF_SHARDS_WAIT) } else { Vec::new() };
+    rows.extend([skipped, wait.oddities, beginning].concat());
+    rows.extend(wait.other_requests);
+    rows.extend(surroundings::leaders_and_partitions(&timeline, subject));
+    rows.extend(apply(&RULES));
+    Story { heading: wait.heading, rows }
 }
 
 impl Finding {
@@ -189,6 +209,11 @@ impl Story<'_> {
 }
 
 impl<'t> Row<'t> {
+    /// Whether a server of this group acts in the row's event.
+    fn is_at(&self, timeline: &Timeline<'_>, group: usize) -> bool {
+        self.event.what.server().is_some_and(|server| timeline.group_of(server) == Some(group))
+    }
+
     /// Describes what a server does, in the words of the log.
     fn of_action(event: &'t Event, name: &str) -> Row<'t> {
         let text = format!("{name} {}", viewer::words::action_text(&event.what));

@@ -1,6 +1,7 @@
 //! What the groups of a sharded service could do when a run failed, and what they did last.
 
 use super::Chain;
+use crate::gaps::Gaps;
 use course::{SortedSet, sorted};
 use std::ops::Range;
 use std::time::Duration;
@@ -23,6 +24,7 @@ pub(super) struct Groups<'t> {
     recent: &'t [Event],
     /// The events before the failure in which a server comes or goes.
     faults: Vec<&'t Event>,
+    gaps: Gaps<'t>,
 }
 
 fn goes_away(event: &Event) -> bool {
@@ -40,7 +42,8 @@ impl<'t> Groups<'t> {
         let mut moves = ending.shards.open_moves();
         sorted::sort_by_key(&mut moves, |open| (open.configuration, open.since));
         let faults = faults.collect();
-        let mut groups = Groups { now, trace, ending, moves, recent: &[], faults };
+        let gaps = Gaps::of(trace, &trace.events);
+        let mut groups = Groups { now, trace, ending, moves, recent: &[], faults, gaps };
         groups.judge_period(now);
         groups
     }
@@ -240,10 +243,11 @@ impl<'t> Groups<'t> {
     /// Whether the group has sent nothing to other groups or to the controllers in the period.
     pub(super) fn is_silent(&self, group: u64) -> bool {
         let servers = self.servers(group);
-        !self.recent.iter().filter_map(|event| event.what.call()).any(|call| {
-            call.sender().is_some_and(|from| servers.contains(&from.server))
-                && call.to.is_some_and(|to| !servers.contains(&to))
-        })
+        self.gaps.complete_since(self.now) + LONG_WAIT <= self.now
+            && !self.recent.iter().filter_map(|event| event.what.call()).any(|call| {
+                call.sender().is_some_and(|from| servers.contains(&from.server))
+                    && call.to.is_some_and(|to| !servers.contains(&to))
+            })
     }
 
     /// Whether one group of a move has sent a request to the other one in the period.
@@ -252,10 +256,14 @@ impl<'t> Groups<'t> {
     }
 
     /// Returns the time of the last request between the groups of a move, or else of its last step.
+    /// If events are missing after that, returns the time from which none is.
     pub(super) fn silent_since(&self, open: &Move) -> Duration {
         let requests =
             [self.last_request(open.from, open.to), self.last_request(open.to, open.from)];
-        requests.into_iter().flatten().fold(open.since, Duration::max)
+        requests
+            .into_iter()
+            .flatten()
+            .fold(open.since.max(self.gaps.complete_since(self.now)), Duration::max)
     }
 
     /// Returns when one group last sent a request to another one, before the end of the period.

@@ -94,10 +94,14 @@ fn transfers<'t>(timeline: &Timeline<'t>, open: &Move) -> Vec<Row<'t>> {
         let Row { event, text } = exchange::row(timeline, alike);
         let group = timeline.group_of(alike[0].to);
         let leader = group.and_then(|group| timeline.last_election(group)?.0.what.server());
+        let is_seen = timeline.gaps.is_complete(alike[0].sent.number, u64::MAX);
         let is_skipped = |leader: &usize| all.len() > 1 && all.iter().all(|it| it.to != *leader);
         let text = match leader.filter(is_skipped) {
             _ if !parties.contains(&group) => {
                 sentence!("story-other-group", row = text, group = timeline.group_name(alike[0].to))
+            }
+            Some(leader) if !is_seen => {
+                sentence!("story-leader-is", row = text, leader = timeline.name(leader))
             }
             Some(leader) => {
                 sentence!("story-not-to-leader", row = text, leader = timeline.name(leader))

@@ -8,7 +8,7 @@ mod parse;
 const CONFIGURATION: &str = r#"{\"number\":"#;
 
 /// The number of characters from which inner values are left out, and that at which all ends.
-const WANTED_CHARS: usize = 56;
+const WANTED_CHARS: usize = 44;
 const MAX_CHARS: usize = 84;
 
 pub(super) const STRING_CHARS: usize = 14;
@@ -47,21 +47,45 @@ pub(super) fn numbers(message: &str) -> Vec<u64> {
 pub(super) fn may_concern_shard(request: &str, shard: usize) -> bool {
     let request = parse(request);
     let values = request.all();
+    in_field_of_shards(&values, shard)
+        .unwrap_or_else(|| values.contains(&&Value::Number(shard as u64)))
+}
+
+/// Whether a field that is named after shards may contain this one.
+pub(super) fn names_shard(request: &str, shard: usize) -> bool {
+    in_field_of_shards(&parse(request).all(), shard) == Some(true)
+}
+
+/// Whether a request cannot name this shard, not even in a part that its description leaves out.
+pub(super) fn excludes_shard(request: &str, shard: usize) -> bool {
+    let request = parse(request);
+    let values = request.all();
+    let may_be_it =
+        |value: &&Value| matches!(value, Value::Rest(_)) || value.number() == Some(shard as u64);
+    !in_field_of_shards(&values, shard).unwrap_or_else(|| values.iter().any(may_be_it))
+}
+
+/// Returns `None` if no field with numbers is named after shards.
+fn in_field_of_shards(values: &[&Value<'_>], shard: usize) -> Option<bool> {
     let shard = Value::Number(shard as u64);
     let fields = values.iter().flat_map(|value| value.items());
-    let verdict = fields.filter(|field| field.is_named_after_shards()).find_map(|field| {
+    fields.filter(|field| field.is_named_after_shards()).find_map(|field| {
         let mut listed = vec![&field.value];
         listed.extend(field.value.items().iter().map(Item::key));
         let is_cut = listed.iter().any(|value| matches!(value, Value::Rest(_)));
         let has_numbers = listed.iter().any(|value| value.number().is_some());
         has_numbers.then(|| is_cut || listed.contains(&&shard))
-    });
-    verdict.unwrap_or_else(|| values.contains(&&shard))
+    })
 }
 
 /// Prints a message without the fields that contain one of the `known` words or strings.
 pub(super) fn shortened(message: &str, known: &[&str]) -> String {
     let message = parse(message);
+    let whole = message.print(MAX_DEPTH, known);
+    if whole.len() <= WANTED_CHARS {
+        return whole;
+    }
+    let message = message.without_stores();
     let mut texts = (2..=MAX_DEPTH).rev().map(|depth| message.print(depth, known));
     let text = texts.find(|text| text.len() <= WANTED_CHARS);
     let text = text.unwrap_or_else(|| message.print(2, known));
@@ -90,6 +114,17 @@ impl<'t> Value<'t> {
         all
     }
 
+    fn needs_no_label(&self) -> bool {
+        match self {
+            Value::Keys(_) => true,
+            Value::Word(name) | Value::Compound { name, .. } => {
+                let is_general = ["None", "Some", "Ok", "Err"].contains(name);
+                name.starts_with(char::is_uppercase) && !is_general
+            }
+            _ => false,
+        }
+    }
+
     fn number(&self) -> Option<u64> {
         if let Value::Number(number) = self { Some(*number) } else { None }
     }
@@ -97,6 +132,21 @@ impl<'t> Value<'t> {
     fn configuration(&self) -> Option<u64> {
         let Value::Text { start, .. } = self else { return None };
         start.strip_prefix(CONFIGURATION)?.split_once(',')?.0.parse().ok()
+    }
+
+    /// Replaces each map from strings, such as the keys of a shard, with its size.
+    fn without_stores(self) -> Value<'t> {
+        let Value::Compound { name, brackets, items } = self else { return self };
+        if matches!(items.first(), Some(Item { label: Some(Value::Text { .. }), .. })) {
+            let total = items.iter().find_map(|item| {
+                let Value::Rest(rest) = item.value else { return None };
+                rest.split(' ').find_map(|word| word.parse().ok())
+            });
+            return Value::Keys(total.unwrap_or(items.len()));
+        }
+        let shorten =
+            |Item { label, value }: Item<'t>| Item { label, value: value.without_stores() };
+        Value::Compound { name, brackets, items: items.into_iter().map(shorten).collect() }
     }
 
     fn print(&self, depth: usize, known: &[&str]) -> String {
@@ -108,6 +158,8 @@ impl<'t> Value<'t> {
             Value::Number(id) => format!("..{:04}", id % 10_000),
             Value::Text { bytes: Some(bytes), .. } => format!("<{bytes} bytes>"),
             Value::Text { start, .. } => format!("\"{}\"", cut(start, STRING_CHARS)),
+            Value::Keys(1) => String::from("<1 key>"),
+            Value::Keys(count) => format!("<{count} keys>"),
             Value::Word(word) | Value::Rest(word) => (*word).to_owned(),
             Value::Compound { name, brackets: [opening, closing], items } => {
                 format!("{name}{opening}{}{closing}", print_items(items, depth, known))
@@ -124,7 +176,7 @@ fn print_items(items: &[Item<'_>], depth: usize, known: &[&str]) -> String {
         [] => String::from(".."),
         _ if depth == 0 => String::from(".."),
         // A struct that is the only field needs no name and no brackets of its own.
-        [Item { label: Some(Value::Word(_)), value }] if is_struct(value) => {
+        [Item { label: None | Some(Value::Word(_)), value }] if is_struct(value) => {
             print_items(value.items(), depth, known)
         }
         [only] => only.print(depth, known),
@@ -162,6 +214,8 @@ impl<'t> Item<'t> {
     fn print(&self, depth: usize, known: &[&str]) -> String {
         let value = self.value.print(depth, known);
         match &self.label {
+            // The size of a store and the name of a variant say more than the name of their field.
+            Some(Value::Word(_)) if self.value.needs_no_label() => value,
             Some(label) => format!("{}: {value}", label.print(depth, known)),
             None => value,
         }
@@ -195,4 +249,18 @@ fn a_configuration_is_read_only_if_it_shows_all_owners() {
     let reply = |shards| format!("Done(Config({{ number: 5, shards: ({shards}), groups: {{}} }}))");
     assert_eq!(owners_in(&reply("100, 102")), Some((5, vec![100, 102])));
     assert_eq!(owners_in(&reply("100, .. 10 in all")), None);
+}
+
+#[test]
+fn a_long_message_shows_only_the_size_of_a_store() {
+    let store = r#"{ entries: {"k16": ("a value", 1), "k7": ("another one", 2), .. 3 in all} }"#;
+    let request = format!("Move {{ shard: 1, step: Install({store}), last: None }}");
+    assert_eq!(shortened(&request, &[]), "Move{shard: 1, Install(<3 keys>), last: None}");
+}
+
+#[test]
+fn a_request_that_is_cut_short_may_name_any_shard() {
+    assert!(excludes_shard("Install { shard: 4, keys: [1, .. 9 in all] }", 3));
+    assert!(excludes_shard("Install(4, 7)", 3));
+    assert!(!excludes_shard("Install([4, .. 9 in all], 7)", 3));
 }

@@ -72,6 +72,11 @@ impl<'t> Exchange<'t> {
             && (self.is_to_leader || has_waited || !timeline.is_from_follower(self))
     }
 
+    /// Whether a clerk has sent it for a get, a put or an append.
+    pub fn is_for_key(&self, timeline: &Timeline<'_>) -> bool {
+        self.operation.is_some_and(|own| timeline.operations[own].key.is_some())
+    }
+
     pub fn sender(&self, timeline: &Timeline<'_>) -> String {
         match self.call.sender() {
             Some(server) => timeline.group_name(server.server),
@@ -109,15 +114,53 @@ pub(super) fn row_with_request<'t>(
     request: Sentence,
 ) -> Row<'t> {
     let first = alike[0];
-    let servers: SortedSet<usize> = alike.iter().map(|exchange| exchange.to).collect();
-    let server = timeline.names(servers);
+    if alike.iter().any(|other| other.fate() != first.fate()) {
+        return mixed_row(timeline, alike, request);
+    }
+    let server = receivers(timeline, alike);
     let who = first.sender(timeline);
     let row = sentence!("story-does-at", who, server, what = first.outcome(request));
     let is_equal = |other: &&Exchange| other.request == first.request && other.reply == first.reply;
-    let text = if alike.iter().all(is_equal) {
-        repeated(row, alike.len())
-    } else {
-        sentence!("story-similar", row, count = alike.len() - 1)
+    let sent = alike.iter().map(|exchange| exchange.sent.number);
+    let span = sent.clone().min().zip(sent.max());
+    // More of them may be among the missing events.
+    let is_exact = span.is_some_and(|(first, last)| timeline.gaps.is_complete(first, last));
+    let text = match (alike.iter().all(is_equal), is_exact) {
+        (true, true) => repeated(row, alike.len()),
+        (true, false) => sentence!("story-repeated-or-more", row, count = alike.len()),
+        (false, true) => sentence!("story-similar", row, count = alike.len() - 1),
+        (false, false) => sentence!("story-similar-or-more", row, count = alike.len() - 1),
     };
     Row { event: first.event(), text }
+}
+
+/// Describes the attempts of one request that have ended in different ways.
+fn mixed_row<'t>(
+    timeline: &Timeline<'t>,
+    attempts: &[&Exchange<'t>],
+    request: Sentence,
+) -> Row<'t> {
+    let mut answered = attempts.to_vec();
+    answered.retain(|attempt| attempt.fate() == Fate::Answered);
+    let count = attempts.len() - answered.len();
+    if !answered.is_empty() {
+        let Row { event, text } = row_with_request(timeline, &answered, request);
+        return Row { event, text: sentence!("story-others-unanswered", row = text, count) };
+    }
+    let who = attempts[0].sender(timeline);
+    let server = receivers(timeline, attempts);
+    let row = sentence!("story-does-at", who, server, what = sentence!("story-no-reply", request));
+    Row { event: attempts[0].event(), text: repeated(row, count) }
+}
+
+/// Names the servers, or their group if it holds shards and each of its servers was asked.
+fn receivers(timeline: &Timeline<'_>, alike: &[&Exchange<'_>]) -> String {
+    let servers: SortedSet<usize> = alike.iter().map(|exchange| exchange.to).collect();
+    let first = alike[0].to;
+    let group = timeline.group_of(first).map_or(0..0, |group| timeline.groups[group].1.clone());
+    let is_whole = group.len() > 1 && servers.iter().copied().eq(group);
+    if is_whole && timeline.is_sharded() && !timeline.is_store(first) {
+        return timeline.group_name(first);
+    }
+    timeline.names(servers)
 }

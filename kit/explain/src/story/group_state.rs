@@ -6,12 +6,16 @@ use super::{Row, exchange};
 use crate::sentence;
 use trace::{Append, Entries as _, Event, EventKind, ShardFact};
 
-pub(super) fn rows<'t>(timeline: &Timeline<'t>, group: usize, since: &Event) -> Vec<Row<'t>> {
+/// Says so if the group commits nothing, or is behind the latest configuration.
+pub(super) fn oddities<'t>(timeline: &Timeline<'t>, group: usize, since: &Event) -> Vec<Row<'t>> {
     let adopted = last_adoption(timeline, group).map(|(_, number)| number);
     let latest = timeline.configurations.last().map(|latest| latest.number);
-    let polling = polling(timeline, group).filter(|_| adopted < latest);
-    let rows = [configuration(timeline, group), leader(timeline, group, since), polling];
-    rows.into_iter().flatten().collect()
+    let mut rows = Vec::from_iter(leader(timeline, group, since));
+    if adopted < latest {
+        rows.extend(configuration(timeline, group));
+        rows.extend(polling(timeline, group));
+    }
+    rows
 }
 
 /// Says how far the group's Raft has come, if its latest leader commits nothing more.
@@ -61,10 +65,14 @@ pub(super) fn polling<'t>(timeline: &Timeline<'t>, group: usize) -> Option<Row<'
     let answered = own.rfind(|it| it.is_to_leader && it.answered.is_some());
     let shown = answered.filter(|it| it.sent.at + LONG_WAIT > last.sent.at).unwrap_or(last);
     let Row { event, text } = exchange::row(timeline, &[shown]);
-    let text = if last.sent.at + LONG_WAIT <= timeline.end() {
-        sentence!("story-last-poll", row = text)
-    } else {
+    let text = if last.sent.at + LONG_WAIT > timeline.end() {
         sentence!("story-still-polls", row = text)
+    } else if timeline.gaps.is_complete(last.sent.number, u64::MAX) {
+        sentence!("story-last-poll", row = text)
+    } else if timeline.complete_since + LONG_WAIT <= timeline.end() {
+        sentence!("story-no-poll", row = text, since = timeline.complete_since)
+    } else {
+        text
     };
     Some(Row { event, text })
 }

@@ -3,7 +3,7 @@
 
 use super::exchange::{self, Exchange, Fate};
 use super::subject::{Subject, shard_in};
-use super::timeline::Timeline;
+use super::timeline::{Configuration, Timeline};
 use super::waiting::LONG_WAIT;
 use super::{Row, contents, folded};
 use crate::sentence;
@@ -30,12 +30,7 @@ pub(super) fn last_owner<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> 
 /// For each named operation, returns the last step of a move at the group that it asked last. For a
 /// write, also returns the next one.
 pub(super) fn around_answers<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
-    let mut steps = reports(timeline, subject.shard);
-    if steps.is_empty() {
-        let requests = requests(timeline, subject);
-        let done = requests.iter().filter(|alike| !timeline.is_from_follower(alike[0]));
-        steps.extend(done.map(|alike| exchange::row(timeline, alike)));
-    }
+    let steps = steps(timeline, subject);
     let mut rows = Vec::new();
     for position in &subject.operations {
         let operation = &timeline.operations[*position];
@@ -53,8 +48,27 @@ pub(super) fn around_answers<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>)
     rows
 }
 
+/// Returns the shard's last steps at the group that a waiting client asks, the latest first. They
+/// have made the state in which that group refuses.
+pub(super) fn at_asked_group<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
+    let Some(group) = subject.asked_group(timeline) else { return Vec::new() };
+    let is_there = |row: &Row| row.is_at(timeline, group);
+    steps(timeline, subject).into_iter().rev().filter(is_there).take(STEPS_OF_MOVE).collect()
+}
+
+/// Returns what groups have reported about the shard, or else the requests that they have acted on.
+fn steps<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
+    let mut steps = reports(timeline, subject.shard);
+    if steps.is_empty() {
+        let requests = requests(timeline, subject.shard);
+        let done = requests.iter().filter(|alike| !timeline.is_from_follower(alike[0]));
+        steps.extend(done.map(|alike| exchange::row(timeline, alike)));
+    }
+    steps
+}
+
 pub(super) fn last_move<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
-    let requests = requests(timeline, subject);
+    let requests = requests(timeline, subject.shard);
     let is_step =
         |alike: &&Vec<&Exchange>| subject.shard.is_none() || !timeline.is_store(alike[0].to);
     let requests = requests.iter().rev().filter(is_step).take(STEPS_OF_MOVE);
@@ -81,7 +95,9 @@ pub(super) fn steps_in<'t>(timeline: &Timeline<'t>, shard: usize, number: u64) -
 pub(super) fn earlier_moves<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
     let mut rows = owners(timeline, subject);
     rows.extend(reports(timeline, subject.shard));
-    rows.extend(requests(timeline, subject).iter().map(|alike| exchange::row(timeline, alike)));
+    rows.extend(
+        requests(timeline, subject.shard).iter().map(|alike| exchange::row(timeline, alike)),
+    );
     rows.retain(|row| row.event.number >= subject.since);
     course::sorted::sort_by_key(&mut rows, |row| Reverse(row.event.number));
     rows
@@ -93,7 +109,7 @@ pub(super) fn irregular_requests<'t>(
     timeline: &Timeline<'t>,
     subject: &Subject<'t>,
 ) -> Vec<Row<'t>> {
-    let mut requests = requests(timeline, subject);
+    let mut requests = requests(timeline, subject.shard);
     requests.retain(|alike| alike[0].event().number >= subject.since);
     let mut rows = Vec::new();
     if let Some(late) = requests.iter().rfind(|alike| is_late(timeline, alike[0])) {
@@ -138,22 +154,29 @@ fn is_late(timeline: &Timeline<'_>, exchange: &Exchange<'_>) -> bool {
 }
 
 fn owners<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
-    let rows = timeline.configurations.windows(2).filter_map(|pair| {
-        let shard = subject.shard?;
-        let old = *pair[0].owners.get(shard)?;
-        let new = *pair[1].owners.get(shard)?;
-        let name = |id| match timeline.group_with_id(id) {
-            Some(group) => sentence!("verbatim", text = &timeline.groups[group].0),
-            None => sentence!("story-no-group"),
-        };
-        let number = pair[1].number;
-        // The configurations between these two may be unknown.
-        let before = pair[0].number;
-        let text =
-            sentence!("story-new-owner", shard, number, owner = name(new), before, old = name(old));
-        (new != old).then_some(Row { event: pair[1].event, text })
-    });
-    rows.collect()
+    let pairs = timeline.configurations.windows(2);
+    pairs.filter_map(|pair| new_owner(timeline, &pair[0], &pair[1], subject.shard?)).collect()
+}
+
+/// Says so if a shard has different owners in two configurations.
+pub(super) fn new_owner<'t>(
+    timeline: &Timeline<'t>,
+    earlier: &Configuration<'t>,
+    later: &Configuration<'t>,
+    shard: usize,
+) -> Option<Row<'t>> {
+    let old = *earlier.owners.get(shard)?;
+    let new = *later.owners.get(shard)?;
+    let name = |id| match timeline.group_with_id(id) {
+        Some(group) => sentence!("verbatim", text = &timeline.groups[group].0),
+        None => sentence!("story-no-group"),
+    };
+    let number = later.number;
+    // The configurations between these two may be unknown.
+    let before = earlier.number;
+    let text =
+        sentence!("story-new-owner", shard, number, owner = name(new), before, old = name(old));
+    (new != old).then_some(Row { event: later.event, text })
 }
 
 /// Lists what groups report about the shard. Each server reports it, and again after a restart.
@@ -174,34 +197,38 @@ fn reports<'t>(timeline: &Timeline<'t>, shard: Option<usize>) -> Vec<Row<'t>> {
 
 /// Returns the latest requests that may move the shard or store a configuration, in groups of equal
 /// ones.
-fn requests<'e, 't>(
+pub(super) fn requests<'e, 't>(
     timeline: &'e Timeline<'t>,
-    subject: &Subject<'t>,
+    shard: Option<usize>,
 ) -> Vec<Vec<&'e Exchange<'t>>> {
     // A request that has reached only followers is more than the search for a leader.
     let effective = timeline.exchanges.iter().filter(|it| it.may_have_effect(timeline));
-    let effective: BTreeSet<&str> = effective.map(|exchange| exchange.request).collect();
+    let step = |exchange: &Exchange<'t>| (timeline.group_of(exchange.to), exchange.request);
+    let effective: BTreeSet<_> = effective.map(step).collect();
+    let misses_leader = |exchange: &Exchange<'t>| {
+        exchange.fate() != Fate::OnItsWay && !effective.contains(&step(exchange))
+    };
     let is_candidate = |exchange: &&Exchange<'t>| {
         let is_held = exchange.fate() == Fate::OnItsWay
             && exchange.sent.at + LONG_WAIT <= timeline.end()
             && exchange.sent.at >= timeline.complete_since;
         let is_query = timeline.is_store(exchange.to)
             && contents::configuration_in(exchange.request).is_none();
-        let misses_leader = exchange.fate() == Fate::Answered
-            && subject.waiting.is_some()
-            && !effective.contains(exchange.request);
         timeline.is_sharded()
             && !is_query
-            && exchange.operation.is_none_or(|own| timeline.operations[own].key.is_none())
-            && (is_held || misses_leader || exchange.may_have_effect(timeline))
+            && !exchange.is_for_key(timeline)
+            && (is_held || misses_leader(exchange) || exchange.may_have_effect(timeline))
     };
     let mut groups = folded(timeline.exchanges.iter().filter(is_candidate), |exchange| {
         let ends = (exchange.sender(timeline), timeline.group_of(exchange.to));
-        (ends, exchange.request, exchange.reply, exchange.fate(), is_late(timeline, exchange))
+        // The attempts of a request that has missed the leader share a row, however they ended.
+        let outcome = (!misses_leader(exchange))
+            .then(|| (exchange.reply, exchange.fate(), is_late(timeline, exchange)));
+        (ends, exchange.request, outcome)
     });
     groups.retain(|alike| {
         let concerns = |shard| contents::may_concern_shard(alike[0].request, shard);
-        timeline.is_store(alike[0].to) || subject.shard.is_none_or(concerns)
+        timeline.is_store(alike[0].to) || shard.is_none_or(concerns)
     });
     course::sorted::sort_by_key(&mut groups, |alike| alike[0].event().number);
     groups.split_off(groups.len().saturating_sub(MAX_COMPARED))

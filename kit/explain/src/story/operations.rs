@@ -29,6 +29,16 @@ pub(super) fn named<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<R
     subject.operations.iter().rev().take(MAX_NAMED).map(describe).collect()
 }
 
+/// Returns the last and the first of the [`named`] operations. Their attempts say more than the
+/// operations between them.
+pub(super) fn first_and_last<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
+    let mut rows = named(timeline, subject);
+    if rows.len() > 2 {
+        rows.drain(1..rows.len() - 1);
+    }
+    rows
+}
+
 /// Returns the last other read and write of the key. Unless the failure names the write that has
 /// gone wrong, also returns the last write that has reached a leader twice, with its attempts.
 pub(super) fn neighbors<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {

@@ -16,10 +16,7 @@ const RECENT: usize = 21;
 /// Whether operations still return, and none has waited much longer than the recent ones took.
 pub(super) fn is_progressing(timeline: &Timeline<'_>, cause: CauseId) -> bool {
     // The call that has waited too long may be among the missing events.
-    let first = timeline.events.first();
-    let is_whole =
-        first.is_some_and(|first| first.number == 1 && first.at == timeline.complete_since);
-    if cause == CauseId::ClerkAnswered && !is_whole {
+    if cause == CauseId::ClerkAnswered && !timeline.gaps.is_empty() {
         return false;
     }
     let recent = recent(timeline);

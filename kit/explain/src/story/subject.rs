@@ -85,6 +85,12 @@ impl<'t> Subject<'t> {
         }
     }
 
+    /// Returns the group that the last operation has asked last.
+    pub fn asked_group(&self, timeline: &Timeline<'t>) -> Option<usize> {
+        let call = &timeline.operations[*self.operations.last()?];
+        timeline.group_of(timeline.last_attempt(call)?.to)
+    }
+
     /// Takes the shard that a broken rule is about. A write has the operation with its numbers.
     fn of_reports(timeline: &Timeline<'t>, mut reports: Vec<&'t Event>) -> Option<Subject<'t>> {
         reports.retain(|event| matches!(event.what, EventKind::Sharded { .. }));

@@ -42,6 +42,8 @@ pub(super) fn leaders_and_partitions<'t>(
             Some(Row { event, text: sentence!("story-leads", server, term) })
         }));
         let kind = |event| viewer::steps::kind(timeline.trace, event);
+        // A call that never returns has usually outlasted the partition in which it began.
+        let end = timeline.operations[*position].event().number;
         let change = timeline.between(0, end).iter().rfind(|event| {
             matches!(kind(event), Some(StepKind::Partition | StepKind::NetworkRestored))
         });
@@ -73,6 +75,15 @@ pub(super) fn fates<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<R
     rows
 }
 
+/// Returns the first of the [`fates`] that is about the group that a waiting client asks.
+pub(super) fn fate_of_asked_group<'t>(
+    timeline: &Timeline<'t>,
+    subject: &Subject<'t>,
+) -> Vec<Row<'t>> {
+    let Some(group) = subject.asked_group(timeline) else { return Vec::new() };
+    Vec::from_iter(fates(timeline, subject).into_iter().find(|row| row.is_at(timeline, group)))
+}
+
 /// Returns the servers that have given the wrong answer or report, or that a waiting client asks.
 /// After a move, the shard's state comes from its earlier owners, too.
 fn involved_servers(timeline: &Timeline<'_>, subject: &Subject<'_>) -> SortedSet<usize> {
@@ -89,7 +100,7 @@ fn involved_servers(timeline: &Timeline<'_>, subject: &Subject<'_>) -> SortedSet
             && exchange.operation.is_none_or(|own| timeline.operations[own].returned.is_none())
             && (exchange.may_have_effect(timeline) || exchange.fate() == Fate::Unreachable);
         let concerns = |shard| contents::may_concern_shard(exchange.request, shard);
-        let is_move = exchange.operation.is_none_or(|own| timeline.operations[own].key.is_none());
+        let is_move = !exchange.is_for_key(timeline);
         let is_new = exchange.is_to_leader && !servers.contains(&exchange.to);
         if is_awaited || is_move && is_new && subject.shard.is_some_and(concerns) {
             servers.insert(exchange.to);

@@ -9,6 +9,7 @@ use trace::{About, EventKind, LockStep};
 mod chain;
 mod journal;
 mod rules;
+mod stalls;
 
 /// The key "k2" is in shard 0.
 const SHARDED: &str = r#"groups C:1 G1:3 G2:3
@@ -82,8 +83,14 @@ fn told(steps: &str, id: CauseId, message: &str) -> Vec<String> {
     texts(&trace, cause)
 }
 
-/// Returns the story of a run in which a handler of S0 waits at the end.
 fn texts(trace: &AnnotatedTrace, cause: Cause) -> Vec<String> {
+    let Finding { seen, details, .. } = finding(trace, cause);
+    let rows = [seen].into_iter().chain(details.into_iter().map(|row| row.text));
+    rows.map(|row| row.text(Language::English)).collect()
+}
+
+/// Returns the story of a run in which a handler of S0 waits at the end.
+fn finding(trace: &AnnotatedTrace, cause: Cause) -> Finding {
     let name = String::from("S0/KV.Wait (x2)");
     let seconds = trace.events.last().map_or(0.0, |last| last.at.as_secs_f64());
     let mut failed_at = course::FailedAt { seconds, ..course::FailedAt::default() };
@@ -95,9 +102,7 @@ fn texts(trace: &AnnotatedTrace, cause: Cause) -> Vec<String> {
     let failed_at = Some(failed_at);
     let run = Run { failed_at, verdict: RunVerdict::Fail, cause: Some(cause), ..Run::default() };
     let evidence = Evidence { run: &run, trace: Some(trace), folder: None, sources: "".as_ref() };
-    let Finding { seen, details, .. } = find(&evidence).pop().expect("a story");
-    let rows = [seen].into_iter().chain(details.into_iter().map(|row| row.text));
-    rows.map(|row| row.text(Language::English)).collect()
+    find(&evidence).pop().expect("a story")
 }
 
 /// Checks that rows end with these texts, in this order.

@@ -2,6 +2,7 @@
 
 use super::contents;
 use super::exchange::{Exchange, Fate};
+use crate::gaps::Gaps;
 use course::SortedSet;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -34,6 +35,7 @@ pub(super) struct Timeline<'t> {
     pub elections: Vec<(&'t Event, u64)>,
     /// From this time on, no operation and no request of a service is missing.
     pub complete_since: Duration,
+    pub gaps: Gaps<'t>,
     /// For each RPC and reply: how often its sender went on to ask another server of the group.
     redirections: BTreeMap<(&'t str, String), usize>,
 }

@@ -3,12 +3,12 @@
 use super::exchange::{self, Exchange, Fate, SLOW_HANDLER};
 use super::subject::Subject;
 use super::timeline::{Timeline, without_digits};
-use super::{Row, Story, folded, group_state, operations};
+use super::{Row, folded, group_state, operations};
 use crate::{Sentence, sentence};
 use course::{SortedSet, ThreadRow, sorted};
 use std::cmp::Reverse;
 use std::time::Duration;
-use trace::{About, Failure, Party};
+use trace::{About, EventKind, Failure, Party};
 
 /// A shorter wait has not made a test give up.
 pub(super) const LONG_WAIT: Duration = Duration::from_secs(1);
@@ -19,13 +19,23 @@ const MAX_KINDS: usize = 3;
 /// A request that is sent this often is in a loop.
 const MIN_LOOP: usize = 3;
 
-/// Begins the story of a waiting client. `thing` says what the story is about.
-pub(super) fn story<'t>(
+/// What a waiting client does.
+pub(super) struct Wait<'t> {
+    pub heading: Sentence,
+    /// The request that the client repeats or waits for, with its reply.
+    pub request: Option<Row<'t>>,
+    /// Each of these rows appears only if it is unusual.
+    pub oddities: Vec<Row<'t>>,
+    pub other_requests: Vec<Row<'t>>,
+}
+
+/// Returns `None` unless a client waits. `thing` says what the story is about.
+pub(super) fn of<'t>(
     timeline: &Timeline<'t>,
     subject: &Subject<'t>,
     thing: &Sentence,
     threads: &[ThreadRow],
-) -> Option<Story<'t>> {
+) -> Option<Wait<'t>> {
     let client = subject.waiting?;
     let is_own = |exchange: &&Exchange| {
         exchange.call.from == Some(Party::Client(client))
@@ -44,17 +54,29 @@ pub(super) fn story<'t>(
     if let Some(groups) = unasked_receivers(timeline, subject, &own) {
         verdict = sentence!("story-unasked", verdict, groups);
     }
-    let mut rows: Vec<_> =
-        kinds.iter().map(|alike| request_row(timeline, alike, threads)).collect();
+    let mut rows = kinds.iter().map(|alike| request_row(timeline, alike, threads));
+    let request = rows.next().or_else(|| call.map(|call| operations::row(timeline, call)));
+    let mut other_requests: Vec<_> = rows.collect();
+    let mut oddities = Vec::from_iter(own.last().and_then(|last| deposed(timeline, last)));
     let asked = own.iter().rfind(|exchange| !timeline.is_store(exchange.to));
     if let Some(group) = asked.and_then(|asked| timeline.group_of(asked.to)) {
-        rows.extend(last_query(timeline, client));
-        rows.extend(group_state::rows(timeline, group, own[0].sent));
+        oddities.extend(last_query(timeline, client));
+        oddities.extend(group_state::oddities(timeline, group, own[0].sent));
+        other_requests.extend(group_state::configuration(timeline, group));
     }
-    if rows.is_empty() {
-        rows.extend(call.map(|call| operations::row(timeline, call)));
-    }
-    Some(Story { heading: sentence!("story-verdict", thing = thing.clone(), verdict), rows })
+    let heading = sentence!("story-verdict", thing = thing.clone(), verdict);
+    Some(Wait { heading, request, oddities, other_requests })
+}
+
+/// If a leader's handler has not returned, returns when that server has first said that it does not
+/// lead any more.
+fn deposed<'t>(timeline: &Timeline<'t>, request: &Exchange<'t>) -> Option<Row<'t>> {
+    let arrived = request.arrived.filter(|_| request.fate() == Fate::InHandler)?;
+    timeline.between(arrived.number, u64::MAX).iter().find_map(|event| {
+        let EventKind::Said { server, term, leads: false } = event.what else { return None };
+        let text = || sentence!("submit-deposed", server = timeline.name(server.server), term);
+        (request.is_to_leader && server.server == request.to).then(|| Row { event, text: text() })
+    })
 }
 
 /// If a controller waits, names the groups that gain shards by its change, and that it has not
@@ -117,7 +139,10 @@ fn kinds<'e, 't>(timeline: &Timeline<'t>, own: &[&'e Exchange<'t>]) -> Vec<Vec<&
 
 /// Whether the pause since the client's last request is much longer than any before.
 fn is_silent(timeline: &Timeline<'_>, own: &[&Exchange<'_>]) -> bool {
-    let pauses = own.windows(2).map(|pair| pair[1].sent.at.saturating_sub(pair[0].sent.at));
+    let is_seen =
+        |pair: &&[&Exchange]| timeline.gaps.is_complete(pair[0].sent.number, pair[1].sent.number);
+    let pauses =
+        own.windows(2).filter(is_seen).map(|pair| pair[1].sent.at.saturating_sub(pair[0].sent.at));
     let limit = (pauses.max().unwrap_or_default() * 2).max(LONG_WAIT / 2);
     own.last().is_none_or(|last| last.sent.at + limit <= timeline.end())
 }
@@ -134,7 +159,9 @@ fn verdict(
         return if repeats {
             sentence!("story-repeating", client)
         } else {
-            sentence!("story-few-requests", client, count = own.len(), since = own[0].sent.at)
+            let since = own[0].sent.at.max(timeline.complete_since);
+            let count = own.iter().filter(|request| request.sent.at >= since).count();
+            sentence!("story-few-requests", client, count, since)
         };
     }
     match last.fate() {
@@ -151,7 +178,12 @@ fn request_row<'t>(
     alike: &[&Exchange<'t>],
     threads: &[ThreadRow],
 ) -> Row<'t> {
-    let Row { event, mut text } = exchange::row(timeline, alike);
+    let mut alike = alike.to_vec();
+    // Equal requests are listed when they began. If they differ, the last one matters most.
+    if alike.iter().any(|it| (it.request, it.reply) != (alike[0].request, alike[0].reply)) {
+        alike.reverse();
+    }
+    let Row { event, mut text } = exchange::row(timeline, &alike);
     let time = alike.iter().map(|exchange| exchange.time_in_handler()).min().unwrap_or_default();
     let is_slow = time >= SLOW_HANDLER && !timeline.is_store(alike[0].to);
     if is_slow {
@@ -188,7 +220,14 @@ fn last_query<'t>(timeline: &Timeline<'t>, client: usize) -> Option<Row<'t>> {
     let from = Some(Party::Client(client));
     let own = timeline.exchanges.iter().filter(|exchange| exchange.call.from == from);
     let query = own.clone().rfind(|exchange| timeline.is_store(exchange.to))?;
-    let count = own.filter(|later| later.sent.number > query.sent.number).count();
-    let is_old = query.sent.at + LONG_WAIT <= timeline.end() && count > 2 * MIN_LOOP;
-    is_old.then(|| Row { event: query.sent, text: sentence!("story-last-query", client, count) })
+    // A later query may be among the missing events.
+    let is_seen = |request: &Exchange| timeline.gaps.is_complete(request.sent.number, u64::MAX);
+    let mut later = own.filter(|later| later.sent.number > query.sent.number && is_seen(later));
+    let count = later.clone().count();
+    let row = if is_seen(query) {
+        Row { event: query.sent, text: sentence!("story-last-query", client, count) }
+    } else {
+        Row { event: later.next()?.sent, text: sentence!("story-no-query", client, count) }
+    };
+    (row.event.at + LONG_WAIT <= timeline.end() && count > 2 * MIN_LOOP).then_some(row)
 }

@@ -15,6 +15,8 @@ pub enum Value<'t> {
     Word(&'t str),
     /// Stands for the items that the description lacks, as in `.. 90 in all`.
     Rest(&'t str),
+    /// Stands for a map from this many strings, in a message that is too long for a row.
+    Keys(usize),
     Compound {
         name: &'t str,
         brackets: [char; 2],

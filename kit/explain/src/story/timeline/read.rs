@@ -1,6 +1,7 @@
 //! Builds a timeline from the events of a run.
 
 use super::{Configuration, Operation, Timeline, without_digits};
+use crate::gaps::Gaps;
 use crate::story::contents;
 use crate::story::exchange::Exchange;
 use course::SortedSet;
@@ -8,9 +9,6 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 use trace::file::AnnotatedTrace;
 use trace::{About, Call, Event, EventKind, Fact, Party, ShardFact};
-
-/// A shorter gap in the events may lack only Raft's messages, which the runner skips in a long run.
-const LONG_GAP: Duration = Duration::from_secs(1);
 
 /// Positions in a timeline's lists while it is read.
 #[derive(Default)]
@@ -28,6 +26,7 @@ struct Open<'t> {
 impl<'t> Timeline<'t> {
     pub fn of(trace: &'t AnnotatedTrace, events: &'t [Event]) -> Timeline<'t> {
         let groups = trace.header.all_groups().into_iter();
+        let gaps = Gaps::of(trace, events);
         let mut timeline = Timeline {
             trace,
             events,
@@ -35,7 +34,8 @@ impl<'t> Timeline<'t> {
             exchanges: Vec::new(),
             configurations: Vec::new(),
             elections: Vec::new(),
-            complete_since: complete_since(events),
+            complete_since: gaps.complete_since(Duration::MAX),
+            gaps,
             redirections: BTreeMap::new(),
             groups: groups.map(|(group, servers)| (group.name, servers)).collect(),
         };
@@ -183,12 +183,4 @@ impl<'t> Timeline<'t> {
         });
         Some(())
     }
-}
-
-fn complete_since(events: &[Event]) -> Duration {
-    let is_gap = |pair: &&[Event]| {
-        pair[1].number.abs_diff(pair[0].number) > 1 && pair[0].at + LONG_GAP < pair[1].at
-    };
-    let first = events.windows(2).rfind(is_gap).map(|pair| &pair[1]).or(events.first());
-    first.map_or(Duration::ZERO, |event| event.at)
 }
