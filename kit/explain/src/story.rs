@@ -38,7 +38,7 @@ const MAX_ROWS: usize = 16;
 
 type Rule = for<'t> fn(&Timeline<'t>, &Subject<'t>) -> Vec<Row<'t>>;
 
-const RULES: [Rule; 17] = [
+const RULES: [Rule; 18] = [
     replicas::disagreements,
     moves::evidence,
     operations::first_and_last,
@@ -48,6 +48,7 @@ const RULES: [Rule; 17] = [
     moves::last_owner,
     attempts::with_same_numbers,
     moves::irregular_requests,
+    moves::last_of_controllers,
     surroundings::lock_steps,
     moves::around_answers,
     surroundings::fates,

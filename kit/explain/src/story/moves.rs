@@ -67,6 +67,14 @@ fn steps<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
     steps
 }
 
+/// Returns the last requests of controllers, if the story is about a change and not about a shard.
+pub(super) fn last_of_controllers<'t>(
+    timeline: &Timeline<'t>,
+    subject: &Subject<'t>,
+) -> Vec<Row<'t>> {
+    if subject.shard.is_some() { Vec::new() } else { last_move(timeline, subject) }
+}
+
 pub(super) fn last_move<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
     let requests = requests(timeline, subject.shard);
     let is_step =

@@ -64,7 +64,7 @@ fn a_controller_that_gives_up_has_the_move_that_it_skipped_earlier() {
     let steps = [SHARDED, CHANGE, UNANSWERED_FREEZE, PUBLISHED, later, "!! no change"].join("\n");
     let rows = ranked(&annotated(&steps), CauseId::ChangeTakesEffect);
     assert_eq!(rows[0], NO_INSTALL);
-    assert_shows(&rows[..4], &["request lost", "Freeze{shard: 0} -> Stale"]);
+    assert_shows(&rows[..3], &["request lost", "Freeze{shard: 0} -> Stale"]);
 }
 
 #[test]
