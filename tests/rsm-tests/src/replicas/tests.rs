@@ -32,5 +32,8 @@ fn an_answer_is_true_if_its_command_is_where_it_says() {
 #[test]
 fn a_command_that_was_applied_twice_is_told() {
     let told = check_answers(&journal(&[5, 6, 5]), &BTreeMap::new()).unwrap_err().to_string();
-    assert_eq!(told, "a command is applied once: command 5 is at position 1 and at 3");
+    assert_eq!(
+        told,
+        "a command is applied once: command 5 was applied twice, at positions 1 and 3"
+    );
 }
