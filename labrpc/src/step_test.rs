@@ -1,7 +1,16 @@
 //! Gives the failures of all step tests one form: the situation, both values, and the harm.
 
+mod simulated;
+
 use std::fmt::{Debug, Display};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+
+pub use simulated::simulate;
+
+/// Only the message of a failed [`Case`] contains this text.
+const HARM_ROW: &str = "\nharm:  ";
+
+const CRASHES: &str = "A server crashes when it gets into this situation.";
 
 /// A situation that a step test has set up, and what goes wrong if a solution mishandles it.
 pub struct Case {
@@ -46,8 +55,12 @@ impl Case {
     /// Fails the test.
     #[track_caller]
     pub fn fail(&self, yours: impl Display, expected: impl Display) -> ! {
+        panic!("{}", self.message(yours, expected))
+    }
+
+    fn message(&self, yours: impl Display, expected: impl Display) -> String {
         let Case { situation, harm, scenario } = self;
-        panic!("{situation}\nyours:    {yours}\nexpected: {expected}\nharm:     {harm}{scenario}")
+        format!("{situation}\nyours:    {yours}\nexpected: {expected}\nharm:     {harm}{scenario}")
     }
 }
 
@@ -57,9 +70,9 @@ pub fn without_panic<T>(situation: impl Display, call: impl FnOnce() -> T) -> T 
     match catch_message(call) {
         Ok(value) => value,
         // A `Case` inside the call has failed, and has already explained why.
-        Err(message) if message.contains("\nharm:  ") => resume_unwind(Box::new(message)),
+        Err(message) if message.contains(HARM_ROW) => resume_unwind(Box::new(message)),
         Err(message) => {
-            let case = Case::new(situation, "A server crashes when it gets into this situation.");
+            let case = Case::new(situation, CRASHES);
             case.fail(format!("a panic: {message}"), "no panic")
         }
     }
