@@ -3,7 +3,7 @@
 //!
 //! They call only what was given. If you change that, adapt them or delete them.
 
-use labrpc::step_test::Case;
+use labrpc::step_test::{Case, simulate};
 use rsm::{ClientId, RequestId, Sequence, StateMachine};
 
 use crate::message::{Action, Command, Get, PutAppend};
@@ -27,7 +27,7 @@ fn read(store: &mut Store) -> String {
 mod part_3a {
     use std::sync::Arc;
 
-    use labrpc::{Network, Server, Simulation};
+    use labrpc::{Network, Server};
     use parking_lot::Mutex;
 
     use super::*;
@@ -49,7 +49,7 @@ mod part_3a {
 
     #[test]
     fn step_1_a_clerk_repeats_its_request_until_a_server_answers() {
-        Simulation::new().run(0..1, || {
+        simulate(0..1, || {
             let network = Network::new();
             let calls = Arc::new(Mutex::new(Vec::new()));
             let mut ends = Vec::new();

@@ -6,14 +6,12 @@
 mod part_2a;
 mod part_2b;
 
-use labrpc::Simulation;
-
 use crate::message::{Get, GetAnswer, Put, PutAnswer};
 use crate::{KvClerk, PutError, Store};
 
 /// Runs a test in simulated time, in which pauses cost nothing.
 fn simulate(test: fn()) {
-    Simulation::new().run([0], test);
+    labrpc::step_test::simulate([0], test);
 }
 
 fn get(store: &Store, key: &str) -> GetAnswer {

@@ -8,14 +8,13 @@ mod part_1a;
 use std::collections::BTreeMap;
 use std::io;
 
-use labrpc::Simulation;
 use parking_lot::Mutex;
 
 use crate::{App, Folder};
 
 /// Runs a test in simulated time, in which pauses cost nothing.
 fn simulate(test: fn()) {
-    Simulation::new().run([0], test);
+    labrpc::step_test::simulate([0], test);
 }
 
 /// Lists the file of each use of a word.

@@ -13,7 +13,6 @@ use std::time::Duration;
 
 use kvraft1::message::{Answer, Request};
 use kvsrv1::message::{Get, Put};
-use labrpc::Simulation;
 use labrpc::step_test::Case;
 use rsm::StateMachine;
 use shardcfg::{Config, FIRST_GROUP, Gid, SHARDS, shard_of};
@@ -34,7 +33,7 @@ const LOST_KEYS: &str = "The controller cannot pass the shard's keys on to its n
 
 /// Runs a test in simulated time, in which pauses cost nothing.
 fn simulate(test: fn()) {
-    Simulation::new().run([0], test);
+    labrpc::step_test::simulate([0], test);
 }
 
 fn put(group: &mut Shards, key: &str, version: u64) -> Outcome {

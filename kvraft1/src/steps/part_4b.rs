@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use kvsrv1::{KvClerk, PutError};
 use labrpc::step_test::Case;
-use labrpc::{ClientEnd, Fact, Simulation, Transport};
+use labrpc::{ClientEnd, Fact, Transport};
 use parking_lot::Mutex;
 
 use super::*;
@@ -74,7 +74,7 @@ fn servers_with(fates: &[Fate]) -> (Vec<ClientEnd>, Arc<Mutex<Script>>) {
 
 /// Runs a test in simulated time, in which pauses cost nothing.
 fn simulate(test: fn()) {
-    Simulation::new().run([0], test);
+    labrpc::step_test::simulate([0], test);
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Servers with their threads, on a network. They run in a `Simulation`.
+//! Servers with their threads, on a network. They run in a simulation.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -6,7 +6,8 @@ use std::thread;
 
 use crossbeam_channel::{Receiver, bounded, unbounded};
 use labdisk::Persister;
-use labrpc::{ClientEnd, Network, Server, Simulation};
+use labrpc::step_test::simulate;
+use labrpc::{ClientEnd, Network, Server};
 
 use super::*;
 use crate::message::{AppendEntriesReply, ApplyMsg};
@@ -118,7 +119,7 @@ pub(super) fn skip_if_a_thread_commits() {
     if leader.commit_index > Index(0) {
         return;
     }
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let network = Network::new();
         let servers = [0, 1].map(|me| start_server(&network, me, 2, Arc::default()));
         let index = start_command(&[&servers[0].0, &servers[1].0], "new");

@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::thread;
 
-use labrpc::{Network, Simulation};
+use labrpc::Network;
+use labrpc::step_test::simulate;
 
 use super::network::{ELECTION, receivers, send_heartbeat, start_among_mocks, start_server};
 use super::*;
@@ -108,7 +109,7 @@ fn step_2_the_ticker_waits_until_the_deadline() {
 
 #[test]
 fn step_2_a_follower_sends_no_heartbeats() {
-    Simulation::new().run(0..3, || {
+    simulate(0..3, || {
         let network = Network::new();
         let (_raft, reports) = start_among_mocks(&network, false);
         // Step 1 allows no election timeout that is this short.
@@ -186,7 +187,7 @@ fn step_3_after_the_deadline_a_server_stands_in_the_next_term() {
 
 #[test]
 fn step_4_the_ticker_wakes_up_when_a_leader_steps_down() {
-    Simulation::new().run(0..3, || {
+    simulate(0..3, || {
         let network = Network::new();
         let (raft, _applied) = start_server(&network, 0, 1, Arc::default());
         let has_run_rule = raft.run_rule(|_, _| true);
@@ -218,7 +219,7 @@ fn step_4_the_ticker_wakes_up_when_a_leader_steps_down() {
 #[test]
 fn step_5_all_peers_are_asked_even_if_one_does_not_reply() {
     skip_if_pre_vote();
-    Simulation::new().run(0..3, || {
+    simulate(0..3, || {
         let network = Network::new();
         let (_raft, reports) = start_among_mocks(&network, false);
         let asked = receivers(&reports, "RequestVote");
@@ -418,7 +419,7 @@ fn step_7_a_reply_from_a_later_term_ends_the_candidacy() {
 #[test]
 fn step_7_the_replies_reach_the_candidate() {
     skip_if_pre_vote();
-    Simulation::new().run(0..3, || {
+    simulate(0..3, || {
         let network = Network::new();
         for peer in 1..3 {
             let mut server = labrpc::Server::new();
@@ -484,7 +485,7 @@ fn step_8_a_leader_sends_a_heartbeat_at_once_and_then_regularly() {
 #[test]
 fn step_8_each_peer_receives_heartbeats_but_not_too_many() {
     skip_if_pre_vote();
-    Simulation::new().run(0..3, || {
+    simulate(0..3, || {
         let network = Network::new();
         let (_raft, reports) = start_among_mocks(&network, true);
         let told = receivers(&reports, "AppendEntries");
@@ -551,7 +552,7 @@ fn step_9_a_reply_from_a_later_term_unseats_the_leader() {
 #[test]
 fn step_9_the_threads_wake_up_when_the_role_changes() {
     skip_if_pre_vote();
-    Simulation::new().run(0..3, || {
+    simulate(0..3, || {
         let network = Network::new();
         let (raft, reports) = start_among_mocks(&network, true);
         let told = receivers(&reports, "AppendEntries");

@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use labrpc::{Network, Simulation};
+use labrpc::Network;
+use labrpc::step_test::simulate;
 
 use super::network::{ELECTION, skip_if_a_thread_commits, start_command, start_server};
 use super::*;
@@ -464,7 +465,7 @@ fn step_7_committed_commands_are_applied_in_order_and_once() {
 
 #[test]
 fn step_7_each_service_receives_a_command() {
-    Simulation::new().run(0..3, || {
+    simulate(0..3, || {
         let network = Network::new();
         let servers = [0, 1].map(|me| start_server(&network, me, 2, Arc::default()));
         start_command(&[&servers[0].0, &servers[1].0], "x");

@@ -4,7 +4,8 @@ use std::sync::Arc;
 use std::thread;
 
 use labdisk::Persister;
-use labrpc::{Network, Simulation};
+use labrpc::Network;
+use labrpc::step_test::simulate;
 
 use super::network::{ELECTION, start_server};
 use super::*;
@@ -69,7 +70,7 @@ fn step_1_each_change_is_saved() {
 
 #[test]
 fn step_1_a_running_server_saves_its_state() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let network = Network::new();
         let disk = Arc::new(Persister::new());
         let _server = start_server(&network, 0, 1, Arc::clone(&disk));
@@ -117,7 +118,7 @@ fn step_2_a_restarted_server_has_its_term_its_vote_and_its_log() {
 
 #[test]
 fn step_2_a_server_starts_from_its_disk() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let disk = Persister::new();
         let mut state = follower(0, 6);
         state.start_election(Instant::now());

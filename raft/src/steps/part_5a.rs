@@ -5,7 +5,8 @@ use std::sync::Arc;
 use std::thread;
 
 use labdisk::Persister;
-use labrpc::{Network, Simulation};
+use labrpc::Network;
+use labrpc::step_test::simulate;
 
 use super::network::{ELECTION, skip_if_a_thread_commits, start_command, start_server};
 use super::*;
@@ -352,7 +353,7 @@ fn step_7_the_members_outlive_the_entry_that_named_them() {
 
 #[test]
 fn step_7_a_snapshot_tells_a_new_server_the_members() {
-    Simulation::new().run(0..2, || {
+    simulate(0..2, || {
         let network = Network::new();
         let (leader, applied) = start_server(&network, 0, 2, Arc::new(disk_with(&[0])));
         let (joining, _installed) = start_server(&network, 1, 2, Arc::new(disk_with(&[])));

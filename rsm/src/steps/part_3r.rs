@@ -1,7 +1,7 @@
 //! The steps of 3R.
 
-use labrpc::step_test::Case;
-use labrpc::{Rpc, Simulation};
+use labrpc::Rpc;
+use labrpc::step_test::{Case, simulate};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
@@ -63,7 +63,7 @@ impl Client {
 
 #[test]
 fn step_1_a_client_finds_the_server_with_the_answer_and_asks_it_first_next_time() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let mut client = Client::start();
         for wanted in [2, 1, 0] {
             let (found, called) = client.ask_for(wanted);
@@ -84,7 +84,7 @@ fn step_1_a_client_finds_the_server_with_the_answer_and_asks_it_first_next_time(
 
 #[test]
 fn step_1_a_client_calls_each_server_once_and_passes_over_a_silent_one() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let mut client = Client::start();
         let (found, mut called) = client.ask_for(7);
         let situation = "A client asks three servers, and none of them has an answer.";
@@ -102,7 +102,7 @@ fn step_1_a_client_calls_each_server_once_and_passes_over_a_silent_one() {
 
 #[test]
 fn step_2_a_follower_refuses_a_submit() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let cluster = Cluster::start(3, None);
         let follower = cluster.others(cluster.leader())[0];
         let submit = cluster.submit(follower, 1, "mine");
@@ -117,7 +117,7 @@ fn step_2_a_follower_refuses_a_submit() {
 
 #[test]
 fn step_2_a_submit_starts_its_command_and_waits_without_the_lock() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let cluster = Cluster::start(3, None);
         let submit = cluster.stranded_submit();
         let rsm = cluster.servers[submit.server].clone();
@@ -145,7 +145,7 @@ fn step_2_a_submit_starts_its_command_and_waits_without_the_lock() {
 /// meanwhile, then the submit and the applier race for the lock.
 #[test]
 fn step_2_a_submit_is_registered_before_its_command_can_be_applied() {
-    Simulation::new().run(0..6, || {
+    simulate(0..6, || {
         let cluster = Cluster::start(3, None);
         let leader = cluster.leader();
         let saved = cluster.disks[leader].state_size();
@@ -172,7 +172,7 @@ fn step_2_a_submit_is_registered_before_its_command_can_be_applied() {
 
 #[test]
 fn step_3_a_submit_gets_its_answer_and_every_server_applies_the_command() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let cluster = Cluster::start(3, None);
         cluster.commit(cluster.leader(), 1..=3);
         for server in 0..3 {
@@ -188,7 +188,7 @@ fn step_3_a_submit_gets_its_answer_and_every_server_applies_the_command() {
 
 #[test]
 fn step_3_a_submit_never_gets_the_answer_to_another_command() {
-    Simulation::new().run(0..2, || {
+    simulate(0..2, || {
         let cluster = Cluster::start(3, None);
         let submit = cluster.stranded_submit();
         cluster.commit(cluster.leader_among(&cluster.others(submit.server)), 1..=1);
@@ -213,7 +213,7 @@ fn step_3_a_submit_never_gets_the_answer_to_another_command() {
 
 #[test]
 fn step_4_a_submit_gives_up_when_its_server_no_longer_leads() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let cluster = Cluster::start(3, None);
         let submit = cluster.stranded_submit();
         cluster.leader_among(&cluster.others(submit.server));
@@ -229,7 +229,7 @@ fn step_4_a_submit_gives_up_when_its_server_no_longer_leads() {
 
 #[test]
 fn step_4_a_submit_gives_up_when_its_server_is_killed() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let cluster = Cluster::start(3, None);
         let submit = cluster.stranded_submit();
         cluster.servers[submit.server].kill();
@@ -243,7 +243,7 @@ fn step_4_a_submit_gives_up_when_its_server_is_killed() {
 
 #[test]
 fn step_4_a_submit_waits_for_a_slow_majority() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let cluster = Cluster::start(3, None);
         let leader = cluster.leader();
         let before = cluster.servers[leader].raft().state();
@@ -270,7 +270,7 @@ fn step_4_a_submit_waits_for_a_slow_majority() {
 
 #[test]
 fn step_5_snapshots_keep_the_raft_state_small() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let cluster = Cluster::start(2, Some(MAX_RAFT_STATE));
         cluster.commit(cluster.leader(), 1..=12);
         for (server, disk) in cluster.disks.iter().enumerate() {
@@ -292,7 +292,7 @@ fn step_5_snapshots_keep_the_raft_state_small() {
 
 #[test]
 fn step_5_a_restarted_server_starts_from_its_snapshot() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let cluster = Cluster::start(2, Some(MAX_RAFT_STATE));
         cluster.commit(cluster.leader(), 1..=12);
         let cluster = Cluster::start_from(cluster.crash(), Some(MAX_RAFT_STATE));
@@ -310,7 +310,7 @@ fn step_5_a_restarted_server_starts_from_its_snapshot() {
 
 #[test]
 fn step_6_a_lagging_server_takes_its_state_from_a_snapshot() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let cluster = Cluster::start(3, Some(MAX_RAFT_STATE));
         let lagging = cluster.leader();
         cluster.disconnect(lagging);
@@ -326,7 +326,7 @@ fn step_6_a_lagging_server_takes_its_state_from_a_snapshot() {
 
 #[test]
 fn step_6_a_submit_gives_up_when_a_snapshot_covers_its_index() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let cluster = Cluster::start(3, Some(MAX_RAFT_STATE));
         let submit = cluster.stranded_submit();
         cluster.commit(cluster.leader_among(&cluster.others(submit.server)), 1..=12);

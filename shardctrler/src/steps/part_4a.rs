@@ -1,7 +1,6 @@
 //! The steps of 4A.
 
-use labrpc::Simulation;
-use labrpc::step_test::Case;
+use labrpc::step_test::{Case, simulate};
 use rsm::StateMachine;
 
 use super::*;
@@ -39,7 +38,7 @@ fn query(history: &mut History, number: Option<u64>) -> Config {
 
 #[test]
 fn step_1_try_query_asks_each_server_once_and_query_goes_on() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let mocks = Mocks::start();
         let mut clerk = mocks.clerk();
         let case = Case::new(
@@ -60,7 +59,7 @@ fn step_1_try_query_asks_each_server_once_and_query_goes_on() {
 
 #[test]
 fn step_1_a_change_is_repeated_with_its_number_until_it_is_done() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let mocks = Mocks::start();
         mocks.clerk().leave(&[Gid(1)]);
         let calls = mocks.calls.lock();
@@ -82,7 +81,7 @@ fn step_1_a_change_is_repeated_with_its_number_until_it_is_done() {
 
 #[test]
 fn step_2_a_follower_replies_that_it_is_not_the_leader() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let cluster = Cluster::start();
         let follower = &cluster.ends[(cluster.leader + 1) % 3];
         let reply = follower.call_within(&join(1, &[1]), SOON);
@@ -103,7 +102,7 @@ fn step_2_a_follower_replies_that_it_is_not_the_leader() {
 
 #[test]
 fn step_2_a_leader_without_a_majority_answers_nothing() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let cluster = Cluster::start();
         cluster.isolate_leader();
         let leader = &cluster.ends[cluster.leader];
@@ -217,7 +216,7 @@ fn step_4_each_change_makes_a_configuration_and_all_are_kept() {
 
 #[test]
 fn step_4_a_leader_replies_with_what_it_has_applied() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let cluster = Cluster::start();
         let leader = &cluster.ends[cluster.leader];
         let reply = leader.call_within(&join(1, &[1]), SOON);

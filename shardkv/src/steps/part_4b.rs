@@ -1,7 +1,7 @@
 //! The steps of 4B.
 
-use labrpc::step_test::Case;
-use labrpc::{Cut, Simulation};
+use labrpc::Cut;
+use labrpc::step_test::{Case, simulate};
 use rsm::StateMachine;
 
 use super::*;
@@ -48,7 +48,7 @@ fn two_groups() -> Service {
 
 #[test]
 fn step_1_all_servers_of_a_group_follow_the_configurations() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let service = Service::with_groups(&[A]);
         service.publish(&[A, B]);
         service.expect_configuration(A, 1, &first_configuration());
@@ -75,7 +75,7 @@ fn step_1_all_servers_of_a_group_follow_the_configurations() {
 
 #[test]
 fn step_1_a_group_serves_a_new_shard_and_waits_for_one_that_had_another_owner() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let service = Service::with_groups(&[A]);
         service.publish(&[A, DOWN, Gid::NONE]);
         service.expect_configuration(A, 1, &first_configuration());
@@ -132,7 +132,7 @@ fn expect_read(service: &Service, meanwhile: impl FnOnce(), value: &str, case: &
 
 #[test]
 fn step_2_a_clerk_waits_until_the_shard_has_a_group_and_asks_that_group() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let service = Service::new();
         mock_group(&service, A, |_| GetReply::Value("from A".to_owned()));
         mock_group(&service, B, |_| GetReply::Value("from B".to_owned()));
@@ -147,7 +147,7 @@ fn step_2_a_clerk_waits_until_the_shard_has_a_group_and_asks_that_group() {
 
 #[test]
 fn step_2_after_a_refusal_a_clerk_sends_the_same_request_to_the_next_owner() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let service = Service::new();
         let requests = Arc::new(Mutex::new(Vec::new()));
         for (gid, reply) in [(A, GetReply::WrongGroup), (B, GetReply::Value("a".to_owned()))] {
@@ -177,7 +177,7 @@ fn step_2_after_a_refusal_a_clerk_sends_the_same_request_to_the_next_owner() {
 
 #[test]
 fn step_2_after_silence_a_clerk_queries_again() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let service = Service::new();
         mock_group(&service, B, |_| GetReply::Value("a".to_owned()));
         service.publish(&[DOWN]);
@@ -192,7 +192,7 @@ fn step_2_after_silence_a_clerk_queries_again() {
 
 #[test]
 fn step_3_a_group_applies_each_write_to_its_shard_once() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let service = Service::with_groups(&[A]);
         service.publish(&[A]);
         service.expect(A, &get(0), &GetReply::NoKey, &first_owner());
@@ -221,7 +221,7 @@ fn step_3_a_group_applies_each_write_to_its_shard_once() {
 
 #[test]
 fn step_3_a_group_serves_a_shard_only_while_it_owns_it() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let service = Service::with_groups(&[A]);
         service.publish(&[A, Gid::NONE]);
         service.expect_configuration(A, 1, &first_configuration());
@@ -250,7 +250,7 @@ fn step_3_a_group_serves_a_shard_only_while_it_owns_it() {
 
 #[test]
 fn step_4_a_shard_moves_with_its_values_and_its_requests() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let service = two_groups();
         service.publish(&[B]);
         service.expect_value(B, 0, "a", &moved());
@@ -275,7 +275,7 @@ fn step_4_a_shard_moves_with_its_values_and_its_requests() {
 
 #[test]
 fn step_4_a_shard_that_arrives_again_replaces_nothing() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let service = two_groups();
         service.set_links(A, B, &LinkFaults::cut(Cut::Replies));
         service.publish(&[B]);
@@ -306,7 +306,7 @@ fn stores(service: &Service, gid: Gid, text: &str) -> bool {
 
 #[test]
 fn step_5_the_old_group_deletes_a_shard_but_only_after_it_has_arrived() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let mut service = Service::with_groups(&[A]);
         service.publish(&[A, B]);
         service.expect_done(A, &append(1, 0, "precious"), &first_owner());
@@ -332,7 +332,7 @@ fn step_5_the_old_group_deletes_a_shard_but_only_after_it_has_arrived() {
 
 #[test]
 fn step_5_shards_survive_several_configurations_in_a_row() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let service = two_groups();
         service.expect_done(B, &append(2, 1, "b"), &first_owner());
         service.publish(&[B, A, B]);
@@ -356,7 +356,7 @@ fn step_5_shards_survive_several_configurations_in_a_row() {
 
 #[test]
 fn step_5_a_group_that_has_gone_on_still_confirms_a_shard() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let service = two_groups();
         service.set_links(A, B, &LinkFaults::cut(Cut::Replies));
         service.publish(&[B]);
@@ -376,7 +376,7 @@ fn step_5_a_group_that_has_gone_on_still_confirms_a_shard() {
 
 #[test]
 fn step_6_a_group_that_is_down_holds_up_only_its_own_shards() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let service = Service::with_groups(&[A, B]);
         service.publish(&[A, DOWN, B]);
         service.expect_done(A, &append(1, 0, "a"), &first_owner());
@@ -395,7 +395,7 @@ fn step_6_a_group_that_is_down_holds_up_only_its_own_shards() {
 /// Group B restarts from a snapshot in which it waits for a shard, with the arrival in its log.
 #[test]
 fn step_6_a_restarted_group_goes_on_although_no_client_calls_it() {
-    Simulation::new().run(0..1, || {
+    simulate(0..1, || {
         let always = Some(1);
         let mut service = Service::new();
         service.start(&[(A, always), (B, always)]);
