@@ -1,6 +1,7 @@
 //! The steps of docs/2a-leader-election.md.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::thread;
 
@@ -105,6 +106,17 @@ fn step_2_the_ticker_waits_until_the_deadline() {
     let harm = if matches!(decision, Decision::Act(_)) { NEEDLESS_ELECTION } else { NO_ELECTION };
     let case = Case::new("A follower's election deadline is 50 ms away.", harm);
     case.require(waits, format!("`tick` returns {decision:?}"), "`WaitUntil` with the deadline");
+}
+
+#[test]
+fn step_2_the_ticker_acts_after_the_deadline() {
+    let mut state = follower(0, 4);
+    let now = state.election_deadline + LONG;
+    // `start_election` panics until step 3, which tests what it does.
+    let Ok(decision) = catch_unwind(AssertUnwindSafe(|| state.tick(now))) else { return };
+    let case = Case::new("A follower's election deadline has passed.", NO_ELECTION);
+    let acts = matches!(decision, Decision::Act(_));
+    case.require(acts, format!("`tick` returns {decision:?}"), "an election");
 }
 
 #[test]
@@ -302,6 +314,16 @@ fn step_6_a_later_term_makes_a_follower_that_has_not_voted() {
 }
 
 #[test]
+fn step_6_a_later_term_unseats_a_leader() {
+    let mut state = State::new(ServerId(0), 1, Instant::now());
+    crown(&mut state);
+    state.adopt_later_term(Term(3), Instant::now());
+    let case = Case::new("The leader of term 1 calls `adopt_later_term` with term 3.", OLD_LEADER);
+    case.expect("its term", state.term, Term(3));
+    case.expect("its role", state.role.name(), RoleName::Follower);
+}
+
+#[test]
 fn step_6_granting_a_vote_resets_the_timer() {
     let mut voter = follower(0, 1);
     let later = Instant::now() + LONG;
@@ -363,6 +385,21 @@ fn step_7_a_candidate_leads_as_soon_as_it_has_a_majority() {
         );
         case.require(state.is_leader(), "it does not lead", "it leads");
     }
+}
+
+#[test]
+fn step_7_a_new_leader_has_a_progress_for_each_peer() {
+    let mut leader = win_election(follower(0, 1));
+    let Role::Leader { followers } = &leader.role else { return };
+    let known = followers.len();
+    // Your own design may create a `Progress` with the peer's first message.
+    let sends = |peer| await_message(&mut leader, ServerId(peer), &mut Instant::now());
+    let is_ready = known >= 2 || catch_unwind(AssertUnwindSafe(|| [1, 2].map(sends))).is_ok();
+    let case = Case::new(
+        "S0 of three has just won an election.",
+        "A peer without a `Progress` gets no heartbeats, so it deposes a working leader.",
+    );
+    case.require(is_ready, format!("S0 has a `Progress` for {known} peers"), "one for each peer");
 }
 
 #[test]

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use labrpc::Network;
 use labrpc::step_test::simulate;
+use labrpc::view::View;
 
 use super::network::{ELECTION, skip_if_a_thread_commits, start_command, start_server};
 use super::*;
@@ -350,6 +351,85 @@ fn step_5_entries_that_get_no_reply_are_sent_again() {
     case.expect("S1's list of terms", terms_of(&peer.log), [2]);
 }
 
+const SHORTER_LOG: &str =
+    "A leader sends a request to S1, and then appends entry 2. S1's reply to that request arrives.";
+
+/// Returns the leader of [`SHORTER_LOG`].
+fn after_a_reply_to_a_shorter_log() -> State {
+    let mut leader = leader_with_command(2, &[]);
+    let mut now = Instant::now();
+    let first = await_message(&mut leader, ServerId(1), &mut now);
+    let request = first_request_in(&first);
+    let reply = follower(1, 2).on_append_entries(request, now);
+    leader.propose("later".into());
+    leader.on_append_reply(ServerId(1), &first.sent, Some(reply), now);
+    leader
+}
+
+const EARLIER_TERM: &str = "S0 sent entry 1 in term 2. It now leads term 4, with another entry at \
+    index 1. S1's reply from term 2 arrives.";
+
+/// Returns the leader of [`EARLIER_TERM`].
+fn after_a_reply_from_an_earlier_term() -> State {
+    let mut leader = leader_with_command(2, &[]);
+    let mut now = Instant::now();
+    let old = await_message(&mut leader, ServerId(1), &mut now);
+    let request = first_request_in(&old);
+    let reply = follower(1, 2).on_append_entries(request, now);
+    leader.adopt_later_term(Term(3), now);
+    leader.log = Log::new();
+    let mut leader = elected(leader);
+    leader.propose("other".into());
+    leader.on_append_reply(ServerId(1), &old.sent, Some(reply), now);
+    leader
+}
+
+/// Lets these tests compile without `State::view`. Rust prefers a type's own function.
+#[allow(dead_code, reason = "the given state has its own `view`")]
+trait WithoutView {
+    fn view(&self) -> View {
+        View::default()
+    }
+}
+
+impl WithoutView for State {}
+
+/// Returns S1's `matchIndex`, or ends the test if the view does not show it. Step 6 then finds the
+/// same mistakes through the commit index.
+fn match_index(leader: &State) -> u64 {
+    let shown = |state: &State| state.view().match_index.into_iter().find(|(peer, _)| *peer == 1);
+    let is_shown = shown(&leader_with_command(2, &[1])) == Some((1, 0));
+    let found = shown(leader).filter(|_| is_shown);
+    found.expect("does not apply to this design: the view has no matchIndex").1
+}
+
+#[test]
+fn step_5_a_match_raises_the_match_index() {
+    let mut leader = leader_with_command(2, &[]);
+    exchange(&mut leader, &mut follower(1, 2), 3);
+    let case = Case::new(
+        "A leader has one entry. S1 accepts it, and replies to three requests.",
+        "The leader cannot tell that a majority has an entry, so it commits nothing.",
+    );
+    case.expect("S1's `matchIndex` in the view", match_index(&leader), 1);
+}
+
+#[test]
+fn step_5_a_reply_confirms_only_the_entries_of_its_request() {
+    let matched = match_index(&after_a_reply_to_a_shorter_log());
+    Case::new(SHORTER_LOG, COMMITS_EARLY).require(
+        matched < 2,
+        format!("S1's `matchIndex` in the view is {matched}"),
+        "at most 1, because S1 has not received entry 2",
+    );
+}
+
+#[test]
+fn step_5_a_reply_from_an_earlier_term_confirms_nothing() {
+    let matched = match_index(&after_a_reply_from_an_earlier_term());
+    Case::new(EARLIER_TERM, COMMITS_EARLY).expect("S1's `matchIndex` in the view", matched, 0);
+}
+
 #[test]
 fn step_6_an_entry_is_committed_when_a_majority_has_it() {
     skip_if_a_thread_commits();
@@ -402,18 +482,8 @@ fn step_6_an_entry_of_an_earlier_term_is_committed_only_with_a_new_one() {
 
 #[test]
 fn step_6_a_reply_acknowledges_only_the_entries_of_its_request() {
-    let mut leader = leader_with_command(2, &[]);
-    let mut now = Instant::now();
-    let first = await_message(&mut leader, ServerId(1), &mut now);
-    let request = first_request_in(&first);
-    let reply = follower(1, 2).on_append_entries(request, now);
-    leader.propose("later".into());
-    leader.on_append_reply(ServerId(1), &first.sent, Some(reply), now);
-    let case = Case::new(
-        "A leader sends a request to S1, and then appends entry 2. S1's reply to that request \
-         arrives.",
-        COMMITS_EARLY,
-    );
+    let leader = after_a_reply_to_a_shorter_log();
+    let case = Case::new(SHORTER_LOG, COMMITS_EARLY);
     case.require(
         leader.commit_index < Index(2),
         "entry 2 is committed",
@@ -423,21 +493,8 @@ fn step_6_a_reply_acknowledges_only_the_entries_of_its_request() {
 
 #[test]
 fn step_6_a_reply_to_a_message_of_an_earlier_term_is_ignored() {
-    let mut leader = leader_with_command(2, &[]);
-    let mut now = Instant::now();
-    let old = await_message(&mut leader, ServerId(1), &mut now);
-    let request = first_request_in(&old);
-    let reply = follower(1, 2).on_append_entries(request, now);
-    leader.adopt_later_term(Term(3), now);
-    leader.log = Log::new();
-    let mut leader = elected(leader);
-    leader.propose("other".into());
-    leader.on_append_reply(ServerId(1), &old.sent, Some(reply), now);
-    let case = Case::new(
-        "S0 sent entry 1 in term 2. It now leads term 4, with another entry at index 1. S1's reply \
-         from term 2 arrives.",
-        COMMITS_EARLY,
-    );
+    let leader = after_a_reply_from_an_earlier_term();
+    let case = Case::new(EARLIER_TERM, COMMITS_EARLY);
     case.expect("the commit index", leader.commit_index, Index(0));
 }
 

@@ -13,6 +13,8 @@ const WRONG_SENTINEL: &str =
     "Votes and AppendEntries are compared with a sentinel that does not fit the snapshot.";
 const WRONG_SNAPSHOT: &str =
     "The snapshot does not end where the log begins, so a restart loses committed commands.";
+const GOES_BACK: &str =
+    "The follower goes back in time, so commands that it has applied can vanish or run twice.";
 
 /// The name of `terms_of` in a failure.
 const REST: &str = "the list of terms after the snapshot";
@@ -258,6 +260,15 @@ fn step_4_a_peer_that_needs_discarded_entries_gets_the_snapshot() {
     let snapshot = without_panic(situation, || exchange(&mut leader, &mut peer, 10));
     let case = Case::new(situation, LAGS);
     case.require(snapshot.is_some(), "ten AppendEntries in a row", "an InstallSnapshot");
+    if let Some(Outbound { request: PeerRequest::Snapshot(request), .. }) = snapshot {
+        let last = (request.last_included_index.0, request.last_included_term.0);
+        let case = Case::new(
+            "A leader's snapshot ends with entry 3 of term 2, and its log ends at index 5. It \
+             sends the snapshot to S1.",
+            WRONG_SENTINEL,
+        );
+        case.expect("the request's last included (index, term)", last, (3, 2));
+    }
 }
 
 #[test]
@@ -290,6 +301,17 @@ fn step_5_entries_after_a_snapshot_stay_only_if_its_last_entry_matches() {
         let case = Case::new(&situation, WRONG_SNAPSHOT);
         case.expect("`state.snapshot`", &state.snapshot, &Bytes::from("offered"));
     }
+}
+
+#[test]
+fn step_5_a_snapshot_of_committed_entries_sets_nothing_back() {
+    let mut state = with_three_applied(&[1, 1, 2]);
+    let situation = "A follower has applied three entries. A snapshot up to index 2 arrives late.";
+    without_panic(situation, || offer(&mut state, 2, (2, 1)));
+    let case = Case::new(situation, GOES_BACK).shown_by("paper-stale-snapshot", "2D");
+    case.expect("the commit index", state.commit_index, Index(3));
+    case.expect("`last_applied`", state.last_applied, Index(3));
+    case.expect("the last index", state.log.last(), Index(3));
 }
 
 #[test]
@@ -352,11 +374,7 @@ fn step_6_the_service_gets_the_snapshot_and_then_the_commands_after_it() {
     let situation = "A follower has applied three entries. A snapshot up to index 2 arrives late.";
     without_panic(situation, || offer(&mut state, 2, (2, 1)));
     let next = state.next_to_apply();
-    let case = Case::new(
-        situation,
-        "The follower goes back in time, so commands that it has applied can vanish or run twice.",
-    )
-    .shown_by("paper-stale-snapshot", "2D");
+    let case = Case::new(situation, GOES_BACK).shown_by("paper-stale-snapshot", "2D");
     case.require(
         !matches!(next, Decision::Act(_)),
         format!("`next_to_apply` returns {next:?}"),

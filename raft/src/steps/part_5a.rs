@@ -98,6 +98,15 @@ fn shrink_to(leader: &mut State, members: &[usize]) {
     case.require(change(leader, members).is_some(), "S0 refuses", "S0 accepts the change");
 }
 
+#[track_caller]
+fn expect_last_member_to_stay(leader: &mut State) {
+    let case = Case::new(
+        "The only member is asked to remove itself.",
+        "A group without members can never elect a leader again.",
+    );
+    case.expect(CHANGE, change(leader, &[]), None);
+}
+
 fn vote(candidate: &mut State, voter: usize, reply_term: u64) {
     let reply = RequestVoteReply { term: Term(reply_term), granted: reply_term == 1 };
     candidate.on_vote_reply(ServerId(voter), Term(1), &reply, Instant::now());
@@ -153,6 +162,13 @@ fn step_1_a_leader_changes_one_peer_at_a_time() {
     )
     .shown_by("paper-single-change", "5A");
     case.expect(CHANGE, change(&mut leader, &[0]), None);
+}
+
+#[test]
+fn step_1_the_last_member_cannot_leave() {
+    let mut leader = elected(State::new(ServerId(0), 1, Instant::now()));
+    leader.propose("first".into());
+    expect_last_member_to_stay(&mut leader);
 }
 
 #[test]
@@ -256,11 +272,7 @@ fn step_3_the_last_member_commits_by_itself() {
     case.expect("the commit index after `change_members`", leader.commit_index, Index(2));
     leader.propose("alone".into());
     case.expect("the commit index after `propose`", leader.commit_index, Index(3));
-    let case = Case::new(
-        "The only member is asked to remove itself.",
-        "A group without members can never elect a leader again.",
-    );
-    case.expect(CHANGE, change(&mut leader, &[]), None);
+    expect_last_member_to_stay(&mut leader);
 }
 
 #[test]
