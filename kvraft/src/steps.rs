@@ -184,6 +184,21 @@ mod part_3b {
     }
 
     #[test]
+    fn step_1_a_snapshot_contains_the_record_of_requests() {
+        let mut store = Store::default();
+        write(&mut store, (1, 1), Action::Put, "a");
+        let before = store.snapshot();
+        write(&mut store, (1, 2), Action::Put, "a");
+        let case = Case::new(
+            "A store takes a snapshot, applies a Put of the same value, and takes another.",
+            APPLIED_TWICE,
+        )
+        .shown_by("lesson-retry-after-snapshot", "3B");
+        let expected = "they differ, because only the second says that this request is done";
+        case.require(before != store.snapshot(), "the snapshots are equal", expected);
+    }
+
+    #[test]
     fn step_2_a_restored_store_has_the_values_and_recognizes_retries() {
         let mut store = Store::default();
         let mut restored = Store::default();
