@@ -60,6 +60,15 @@ fn append(sequence: u64, shard: u8, value: &str) -> PutAppend {
     PutAppend { request, action: Action::Append, key: key(shard), value: value.to_owned() }
 }
 
+/// Returns a configuration in which these groups own the first shards, and the last owns the rest.
+fn config(number: u64, owners: &[Gid]) -> Config {
+    let mut shards = [owners[owners.len() - 1]; SHARDS];
+    shards[..owners.len()].copy_from_slice(owners);
+    let members = owners.iter().filter(|gid| **gid != Gid::NONE);
+    let groups = members.map(|gid| (*gid, names(*gid))).collect();
+    Config { number, shards, groups }
+}
+
 /// The state of the mock controller.
 #[derive(Default)]
 struct Controller {
@@ -178,12 +187,8 @@ impl Service {
 
     /// Adds the next configuration. These groups own the first shards, and the last owns the rest.
     fn publish(&self, owners: &[Gid]) {
-        let mut shards = [owners[owners.len() - 1]; SHARDS];
-        shards[..owners.len()].copy_from_slice(owners);
-        let members = owners.iter().filter(|gid| **gid != Gid::NONE);
-        let groups = members.map(|gid| (*gid, names(*gid))).collect();
         let configs = &mut self.controller.lock().configs;
-        configs.push(Config { number: configs.len() as u64 + 1, shards, groups });
+        configs.push(config(configs.len() as u64 + 1, owners));
     }
 
     /// Lists the configurations, and the `status` of each server.

@@ -6,6 +6,8 @@ use rsm::StateMachine;
 
 use super::*;
 use crate::Clerk;
+use crate::group::Group;
+use crate::message::Command;
 
 const UNREACHABLE: &str = "Clients of that shard wait forever, or do not find their data.";
 const STUCK: &str = "A group that stays in an old configuration blocks the later moves of shards.";
@@ -44,6 +46,29 @@ fn two_groups() -> Service {
     service.expect_done(A, &append(1, 0, "a"), &first_owner());
     service.expect_configuration(B, 1, &first_configuration());
     service
+}
+
+/// Lets these tests compile if your design lacks these functions. Rust prefers a type's own.
+#[allow(dead_code, reason = "the given group has its own functions")]
+trait WithoutGivenRules {
+    fn next_configuration(&self) -> Option<u64> {
+        panic!("does not apply to this design: there is no `next_configuration`")
+    }
+
+    fn has_received(&self, _: u64, _: usize) -> bool {
+        panic!("does not apply to this design: there is no `has_received`")
+    }
+}
+
+impl WithoutGivenRules for Group {}
+
+/// Returns the state machine of a group in configuration 2, which moves shard 0 from A to B.
+fn during_move(gid: Gid) -> Group {
+    let mut group = Group::new(gid, ShardRecorder::default());
+    let _ = group.apply(Command::Configure(config(1, &[A, B])));
+    let _ = group.apply(Command::Configure(config(2, &[B])));
+    first_configuration().expect("the configuration after two commands", group.config.number, 2);
+    group
 }
 
 #[test]
@@ -93,6 +118,31 @@ fn step_1_a_group_serves_a_new_shard_and_waits_for_one_that_had_another_owner() 
             );
             service.fail(&case, &status, expected);
         }
+    });
+}
+
+#[test]
+fn step_1_a_group_stays_in_its_configuration_until_its_shards_have_arrived() {
+    let case = Case::new(
+        "Configuration 2 moves shard 0 to group 101, and the shard has not arrived there.",
+        "After several quick changes, groups wait for each other forever, or lose a shard.",
+    );
+    case.expect("`next_configuration` of group 101", during_move(B).next_configuration(), None);
+}
+
+#[test]
+fn step_1_the_last_group_goes_on_after_it_has_left() {
+    simulate(0..1, || {
+        let service = Service::with_groups(&[A]);
+        service.publish(&[A]);
+        service.publish(&[Gid::NONE]);
+        service.publish(&[Gid::NONE]);
+        let case = Case::new(
+            "The only group leaves in configuration 2, and then configuration 3 appears. Nobody \
+             owns the shards, so the group has none to send (`Group::duty`).",
+            STUCK,
+        );
+        service.expect_configuration(A, 3, &case);
     });
 }
 
@@ -296,6 +346,53 @@ fn step_4_a_shard_that_arrives_again_replaces_nothing() {
     });
 }
 
+#[test]
+fn step_4_a_shard_moves_to_a_group_that_is_down_at_first() {
+    simulate(0..1, || drop(after_a_late_move()));
+}
+
+/// Moves shard 0, with the value "precious", from A to B. B starts only after the move has begun.
+fn after_a_late_move() -> Service {
+    let mut service = Service::with_groups(&[A]);
+    service.publish(&[A, B]);
+    service.expect_done(A, &append(1, 0, "precious"), &first_owner());
+    service.publish(&[B]);
+    thread::sleep(Duration::from_millis(500));
+    service.start(&[(B, None)]);
+    let case = Case::new(
+        "Shard 0 moves to group 101, which is down at first. The old group must keep the \
+         shard, and the transfer must be retried until it is confirmed.",
+        "A short outage of the new group loses the shard, or blocks it forever.",
+    );
+    service.expect_value(B, 0, "precious", &case);
+    service
+}
+
+#[test]
+fn step_4_a_group_has_received_a_shard_from_its_arrival_on() {
+    let mut group = during_move(B);
+    let early = "The old group deletes the only copy of a shard that has not arrived.";
+    let case = Case::new("Group 101 waits for shard 0 in configuration 2.", early);
+    case.expect("`has_received(2, 0)`", group.has_received(2, 0), false);
+    let Some(install) = during_move(A).install_message(2, 0) else {
+        moved().fail("`install_message(2, 0)` returns `None`", "a message with the shard")
+    };
+    let _ = group.apply(Command::Install(install));
+    let situation = "Group 101 has installed shard 0 in configuration 2, and is still there.";
+    Case::new(situation, STUCK).expect("`has_received(2, 0)`", group.has_received(2, 0), true);
+    Case::new(situation, early).expect("`has_received(4, 0)`", group.has_received(4, 0), false);
+    let _ = group.apply(Command::Configure(config(3, &[A, B])));
+    // In your own design, a group may have more to do before it goes on.
+    if group.config.number == 3 {
+        let case = Case::new(
+            "Group 101 has installed shard 0 in configuration 2, and has gone on to 3. The old \
+             group asks again, because the confirmation was lost.",
+            STUCK,
+        );
+        case.expect("`has_received(2, 0)`", group.has_received(2, 0), true);
+    }
+}
+
 /// Whether the state of some server in the group contains this text.
 fn stores(service: &Service, gid: Gid, text: &str) -> bool {
     service.groups[&gid].iter().any(|server| {
@@ -307,18 +404,7 @@ fn stores(service: &Service, gid: Gid, text: &str) -> bool {
 #[test]
 fn step_5_the_old_group_deletes_a_shard_but_only_after_it_has_arrived() {
     simulate(0..1, || {
-        let mut service = Service::with_groups(&[A]);
-        service.publish(&[A, B]);
-        service.expect_done(A, &append(1, 0, "precious"), &first_owner());
-        service.publish(&[B]);
-        thread::sleep(Duration::from_millis(500));
-        service.start(&[(B, None)]);
-        let case = Case::new(
-            "Shard 0 moves to group 101, which is down at first. The old group must keep the \
-             shard, and the transfer must be retried until it is confirmed.",
-            "A short outage of the new group loses the shard, or blocks it forever.",
-        );
-        service.expect_value(B, 0, "precious", &case);
+        let service = after_a_late_move();
         if !within(SOON, || !stores(&service, A, "precious")) {
             let case = Case::new(
                 "Shard 0 has moved, and group 101 serves it. `ShardKv::transfer` must submit the \
