@@ -19,14 +19,17 @@ fn line(mark: &str) -> usize {
 }
 
 fn row(mark: &str, label: &str) -> String {
-    format!("\nat:       {FILE}:{}: {label}\n", line(mark))
+    format!("    {FILE}:{}: {label}\n", line(mark))
 }
 
 /// Returns the message of a test that fails, after checking its form.
 fn message_of(test: fn()) -> String {
     let panic = catch_unwind(|| simulate([0], test)).unwrap_err();
     let message = panic.downcast_ref::<String>().unwrap().clone();
-    let rows = message.lines().skip(1).filter(|row| !row.starts_with("at:       "));
+    // Only the lines of a deadlock are known to be its cause.
+    let is_deadlock = message.contains("locks twice") || message.contains("wait for each other");
+    let of_lines = if is_deadlock { "cause:    " } else { "at:       " };
+    let rows = message.lines().skip(1).filter(|row| !row.starts_with(of_lines));
     let labels: Vec<&str> = rows.map(|row| &row[..10]).collect();
     assert_eq!(labels, ["yours:    ", "expected: ", "harm:     "], "{message}");
     message

@@ -39,7 +39,10 @@ const PATH: &[Row] = &[
     Fails("replay", &["followed to its end"]),
     Fails("sim TEST=re_election_2a SEEDS=1", &["make replay TEST=re_election_2a SEED=0"]),
     Passes("shrink TEST=re_election_2a SEED=0", &[BROKEN_RULE, "seed-0-shrunk"]),
-    Fails("hunt-2A N=4 SEED=0 JSON=hunt.json", &["\n  shrunk ", "\n  fails ", "make keep NAME="]),
+    Fails(
+        "hunt-2A N=4 SEED=0 JSON=hunt.json",
+        &["note: shrunk ", "it fails in ", "make keep NAME="],
+    ),
     FileHas("hunt.json", &["elected-by-majority", "\"original_steps\"", "raftlab scenario 1"]),
     Fails("merge FILES=hunt.json", &["of hunt-2A"]),
     Fails("replay", &[SAME_RUN]),

@@ -80,7 +80,7 @@ fn name_the_transition(tree: &LearnerTree, edition: &Edition) -> Result<(), Prob
     let part = edition.course.parts_named("2B")[0];
     let report = TestedPart::run(&tree.work_tree, edition, part, &["LC_ALL=C"])?.output;
     println!("{report}");
-    let is_named = report.contains("\n  wrong ") && report.contains("commitIndex: ");
+    let is_named = report.contains(" guess, in `") && report.contains("commitIndex: ");
     require(is_named, "the report names the transition", &report)
 }
 

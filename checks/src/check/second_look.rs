@@ -69,7 +69,7 @@ pub fn follow_advice(_: &CheckRun) -> Result<(), Problem> {
     let replay = advised.replay().ok_or_else(|| format!("no scenario has failed:\n{output}"))?;
     let (has_passed, report) =
         tree.work_tree.run_make(&Vec::from_iter(replay.split(' ').skip(1)))?;
-    let is_explained = !has_passed && report.contains("\n  wrong ");
+    let is_explained = !has_passed && report.contains("it removes the entries from");
     require(is_explained, "the replay names the transition", &report)?;
 
     tree.sources = keeping_if("index <= self.last()").planted_in(&solution)?;
@@ -128,8 +128,8 @@ fn test_until_failure(tree: &LearnerTree, edition: &Edition) -> Result<Vec<Teste
     for part in first_parts(edition).into_iter().rev() {
         if results.iter().all(|result| result.has_passed) {
             let result = test(tree, edition, part)?;
-            let step = result.output.lines().find(|line| line.starts_with("  step "));
-            println!("  {}: {result}{}", part.name, step.unwrap_or_default());
+            let step = result.output.lines().find(|line| line.contains("a unit test of "));
+            println!("  {}: {result} {}", part.name, step.unwrap_or_default());
             results.push(result);
         }
     }

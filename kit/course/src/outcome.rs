@@ -1,6 +1,6 @@
 //! The parts of a [`Run`](crate::Run) that only the test's process knows.
 
-use crate::{CycleThread, Reached, WaitingThreads};
+use crate::{Reached, WaitingThreads};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::time::Duration;
@@ -91,9 +91,6 @@ pub struct FailedAt {
     /// The threads and what they are waiting for, if that may be the reason.
     #[serde(default, skip_serializing_if = "WaitingThreads::is_empty")]
     pub waiting: WaitingThreads,
-    /// The threads of a deadlock, beginning with the one that has closed the cycle.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub cycle: Vec<CycleThread>,
     /// A test without events tells the story of its failure itself.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub story: Option<ToldStory>,

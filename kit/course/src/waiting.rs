@@ -51,21 +51,6 @@ pub struct ThreadRow {
     pub waits_for_itself: bool,
 }
 
-/// One thread of a deadlock, in which each thread waits for the next. Places are `file:line`.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct CycleThread {
-    /// Where this thread took the lock for which the previous thread waits.
-    pub took_at: Option<String>,
-    /// Where this thread waits.
-    pub waits_at: String,
-    /// The lock that it wants, such as `Mutex<State>`. `None` if it waits for a thread to end.
-    pub wanted_lock: Option<String>,
-    /// The student's line that calls the function in which the thread waits, and that function's
-    /// name. Only the first thread has one, and only if another function took its lock.
-    pub call: Option<(String, String)>,
-}
-
 impl ThreadRow {
     /// Whether some of these threads work for this server.
     pub fn is_of_server(&self, server: &str) -> bool {

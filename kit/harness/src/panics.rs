@@ -4,8 +4,8 @@
 use crate::log::{OWN_LOGGER_ADVICE, is_about_own_logger};
 use crate::students_code::{students_frame, students_place};
 use course::{Cause, CauseKind};
-use labrt::source::frames_in_coroutine;
 use labrt::frames;
+use labrt::source::frames_in_coroutine;
 use labrt::world::{Failure, FailureKind};
 use std::env;
 

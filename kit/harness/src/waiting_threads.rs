@@ -41,23 +41,19 @@ impl RunContext {
         Failure { threads: add_callers(table, &frames).to_string(), ..failure }
     }
 
-    /// The threads of a deadlock, as the run's record contains them.
-    pub(crate) fn cycle(&self) -> Vec<course::CycleThread> {
-        let threads = self.clues().cycle.map(|cycle| cycle.threads()).unwrap_or_default();
-        let convert = |CycleThread { took_at, waits_at, wanted_lock, call }| course::CycleThread {
-            took_at,
-            waits_at,
-            wanted_lock,
-            call,
-        };
-        threads.into_iter().map(convert).collect()
-    }
-
     /// The table of the failure, as the run's record contains it.
     pub(crate) fn waiting_threads(&self) -> WaitingThreads {
         let frames = self.frames_of_rows.lock();
-        let table = self.clues().threads;
+        let clues = self.clues();
+        let table = clues.threads;
+        // The thread that closes a cycle has not waited long, so only the cycle has its caller.
+        let closing = clues.cycle.and_then(|cycle| cycle.threads().into_iter().next());
         let callers_of = |row: &ThreadRow| {
+            let is_closing = |it: &&CycleThread| row.place.as_ref() == Some(&it.waits_at);
+            let call = closing.as_ref().filter(is_closing).and_then(|thread| thread.call.clone());
+            if let Some((place, _)) = call.filter(|_| row.is_in_cycle) {
+                return vec![place];
+            }
             let is_same = |own: &ThreadRow| own.name == row.name && own.place == row.place;
             let own = table.rows.iter().position(is_same).and_then(|index| frames.get(&index));
             let places = own.into_iter().flatten().map(|frame| frame.place.clone());

@@ -241,13 +241,13 @@ pub fn with_choices(
         arguments.choices = last_kept(course, &arguments.selectors, CHOICES_FILE);
     }
     let Some(file) = &arguments.choices else {
-        return match arguments.selectors.is_empty() {
-            true if kept_runs::advised_step().is_some() => {
-                kept_runs::latest().map(|_| (arguments, None))
-            }
-            true => Err(no_failure_error()),
-            false => Ok((arguments, None)),
-        };
+        if arguments.selectors.is_empty() {
+            // A process that dies leaves no choices, but the name of its folder has the seed.
+            let (test, seed) = last_simulated(&arguments)?;
+            arguments.selectors = vec![test];
+            arguments.request.seeds = Some(Seeds::one(seed));
+        }
+        return Ok((arguments, None));
     };
     let header = ChoicesFile::read(file)?.header;
     let is_other = |given: &Seeds| *given != Seeds::one(header.seed);
@@ -310,6 +310,15 @@ fn origin_lines(kit: &str, processor: Option<&str>) -> Vec<Section> {
         )));
     }
     notes
+}
+
+fn last_simulated(arguments: &TestArguments) -> Result<(String, u64), CommandError> {
+    if kept_runs::advised_step().is_some() {
+        kept_runs::latest()?;
+    }
+    let last = kept_runs::latest_test_and_run().filter(|_| arguments.request.seeds.is_none());
+    let seed_of = |(test, run): (_, String)| Some((test, run.strip_prefix("seed-")?.parse().ok()?));
+    last.and_then(seed_of).ok_or_else(no_failure_error)
 }
 
 /// Returns the test and the seed of the last failure, if it happened on real threads. If `words`

@@ -1,6 +1,8 @@
 //! The frames of the user's code in the text of a backtrace.
 
-use crate::source::{Owner, from_workspace_root, owner_of, place_in_backtrace};
+use crate::source::{
+    Owner, frames_in_coroutine, from_workspace_root, owner_of, place_in_backtrace,
+};
 
 /// A call in a backtrace.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -37,8 +39,7 @@ impl Frame {
 /// Returns the frames of one thread in the user's code, the innermost first.
 #[must_use]
 pub fn users_frames(backtrace: &str) -> Vec<Frame> {
-    // A coroutine's backtrace continues with the frames that resumed it.
-    let backtrace = backtrace.split("corosensei").next().unwrap_or_default();
+    let backtrace = frames_in_coroutine(backtrace);
     let frame = |(name, at)| {
         let (file, line) = place_in_backtrace(at)?.rsplit_once(':')?;
         let file = from_workspace_root(file);

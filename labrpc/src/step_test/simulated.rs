@@ -1,5 +1,5 @@
 //! Step tests that run in a simulation. A deadlock, a hang or a panic in a solution's thread gets
-//! the form of a failed [`Case`], with rows `at:` for the solution's lines.
+//! the form of a failed [`Case`], with rows for the solution's lines.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -19,6 +19,10 @@ const ENDLESS_LOOP: Duration = Duration::from_secs(1);
 
 /// The folders of the workspace that students do not write.
 const KIT_FOLDERS: [&str; 4] = ["kit", "labgob", "labrpc", "tests"];
+
+/// The beginnings of the rows for a line that the failure needs, and for one at which it only showed.
+const CAUSE: &str = "cause:    ";
+const PLACE: &str = "at:       ";
 
 const MAX_LINES: usize = 4;
 
@@ -86,7 +90,7 @@ fn double_lock(thread: &CycleThread) -> String {
     let mut lines = vec![(again, label)];
     lines.extend(labelled(thread.took_at.as_ref(), "the lock is taken here, and is still held"));
     let lock = thread.wanted_lock.as_deref().unwrap_or_default();
-    with_lines(&situation, lines, HANGS).message(
+    with_lines(&situation, CAUSE, lines, HANGS).message(
         format!("the thread waits forever for the `{lock}` that it holds"),
         "code that runs under the lock uses the locked value, and does not lock again",
     )
@@ -111,7 +115,7 @@ fn cycle_of_waits(threads: &[CycleThread]) -> String {
         "a thread releases its locks before it waits for another thread"
     };
     let situation = format!("{} threads wait for each other.", threads.len());
-    with_lines(&situation, lines, HANGS).message("none of these threads can go on", expected)
+    with_lines(&situation, CAUSE, lines, HANGS).message("none of these threads can go on", expected)
 }
 
 /// Returns the place and the name of the solution's call in which the thread waits.
@@ -139,7 +143,7 @@ fn line_in_words(place: &str, other: &str) -> String {
 
 fn panic_in_thread(failure: &Failure) -> String {
     let line = labelled(innermost_line(failure).as_ref(), "the thread panics here");
-    with_lines("A thread panics while the test runs your code.", line, CRASHES)
+    with_lines("A thread panics while the test runs your code.", PLACE, line, CRASHES)
         .message(format!("a panic: {}", failure.message), "no panic")
 }
 
@@ -147,24 +151,25 @@ fn endless_wait(rows: &[ThreadRow]) -> String {
     // A thread that only waits for work is not the cause.
     let stuck = rows.iter().filter(|row| row.is_test || !row.is_resting);
     let lines = stuck.filter_map(|row| labelled(row.place.as_ref(), "a thread waits here forever"));
-    with_lines("The test waits for your code, which makes no more progress.", lines, HANGS).message(
-        "every thread waits, and none wakes the others",
-        "each wait ends: a thread notifies or sends after each change that another waits for",
-    )
+    with_lines("The test waits for your code, which makes no more progress.", PLACE, lines, HANGS)
+        .message(
+            "every thread waits, and none wakes the others",
+            "each wait ends: a thread notifies or sends after each change that another waits for",
+        )
 }
 
 fn endless_loop(failure: &Failure) -> String {
     let line =
         labelled(innermost_line(failure).as_ref(), "the thread was here when it was stopped");
     let harm = "The thread occupies a core, and can keep other threads from its lock.";
-    with_lines("A thread loops without a pause.", line, harm)
+    with_lines("A thread loops without a pause.", PLACE, line, harm)
         .message("the loop does not end", "the loop ends, or waits or sleeps in each round")
 }
 
 fn misuse(failure: &Failure) -> String {
     let line = labelled(innermost_line(failure).as_ref(), "the simulation cannot control this");
     let harm = "The tests cannot simulate your code, or repeat a run from its seed.";
-    with_lines("A thread bypasses the simulation.", line, harm)
+    with_lines("A thread bypasses the simulation.", PLACE, line, harm)
         .message(&failure.message, "threads, locks and clocks come from the kit's stand-ins")
 }
 
@@ -180,10 +185,15 @@ fn labelled(place: Option<&String>, label: &str) -> Option<Line> {
 }
 
 /// Returns a case whose situation ends with a row for each line that belongs to the solution.
-fn with_lines(situation: &str, lines: impl IntoIterator<Item = Line>, harm: &str) -> Case {
+fn with_lines(
+    situation: &str,
+    row: &str,
+    lines: impl IntoIterator<Item = Line>,
+    harm: &str,
+) -> Case {
     let mut rows = vec![situation.to_owned()];
     for (place, label) in lines.into_iter().filter(|(place, _)| is_in_solution(place)) {
-        let row = format!("at:       {place}: {label}");
+        let row = format!("{row}{place}: {label}");
         if !rows.contains(&row) && rows.len() <= MAX_LINES {
             rows.push(row);
         }

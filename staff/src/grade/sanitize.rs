@@ -14,7 +14,7 @@ const MAX_BLOCK_CHARS: usize = 30_000;
 
 const REPORT_WIDTH: usize = 100;
 
-/// The width of a report's column of labels.
+/// A wrapped line continues to the right of a report's labels.
 const REPORT_INDENT: usize = 11;
 
 /// Prepares several lines that keep their layout.

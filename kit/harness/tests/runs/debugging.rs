@@ -63,10 +63,11 @@ fn a_double_lock_is_recorded_with_the_call_that_locks_again() {
     };
     everywhere(scenario, |left| {
         let place = |line| format!("kit/harness/tests/runs/debugging.rs:{line}");
-        let cycle = &left.ended[0].failed_at.as_ref().unwrap().cycle;
-        let [thread] = &cycle[..] else { panic!("{cycle:?}") };
-        assert_eq!(thread.took_at, Some(place(TAKEN)));
-        assert_eq!(thread.call, Some((place(TAKEN + 1), "read".into())));
+        let rows = &left.ended[0].failed_at.as_ref().unwrap().waiting.rows;
+        let thread = rows.iter().find(|row| row.is_in_cycle).expect("a thread of the cycle");
+        assert!(thread.waits_for_itself && thread.waits_for_lock, "{thread:?}");
+        assert_eq!(thread.held_locks, [place(TAKEN)]);
+        assert_eq!(thread.callers, [place(TAKEN + 1)]);
     });
 }
 

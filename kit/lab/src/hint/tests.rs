@@ -118,10 +118,10 @@ fn a_clue_comes_first_in_the_language_of_the_user() {
         let clue = finding(Kind::Clue, "entry-not-sent", "backs-up-slowly");
         explained("rejoin_2b", &check(CauseId::FatalSignal), clue, language)
     };
-    let english = "clue snapshot to 7 may be nextIndex goes back by too few entries per \
+    let english = "note: snapshot to 7 may be nextIndex goes back by too few entries per \
                    refusal; see section 5.3 hint 2B: ";
     assert!(shown(English).starts_with(english), "{}", shown(English));
-    assert!(shown(Chinese).starts_with("线索 快照到 7 可能是 每次拒绝后"), "{}", shown(Chinese));
+    assert!(shown(Chinese).starts_with("note: 快照到 7 可能是 每次拒绝后"), "{}", shown(Chinese));
 }
 
 #[test]

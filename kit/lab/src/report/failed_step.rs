@@ -11,12 +11,15 @@ const MAX_CHARACTERS: usize = 300;
 
 /// Diagnoses a test of a step.
 pub fn diagnose(part: &str, number: usize, failure: &UnitFailure) -> Diagnosis {
-    let StepMessage { place, panicked_at, situation, lines, yours, expected, harm } =
+    let StepMessage { place, panicked_at, situation, causes, lines, yours, expected, harm } =
         failure.message();
     let claim = failure.claim();
     let mut diagnosis = Diagnosis::new(format!("{}: \"{claim}\"", fails(part, number)));
-    for (place, text) in lines {
+    for (place, text) in causes {
         diagnosis.quote(&place, Reason::Cause, text);
+    }
+    for (place, text) in lines {
+        diagnosis.quote(&place, Reason::Harm, text);
     }
     if let Some(place) = panicked_at {
         diagnosis.quote(&place, Reason::Harm, say!("it panicked here", "在这里 panic"));

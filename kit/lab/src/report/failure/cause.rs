@@ -55,7 +55,6 @@ pub fn diagnose(explanation: &Explanation, step: Option<&FailedStep>) -> Diagnos
     }
     for section in &mut diagnosis.sections {
         section.rows.retain(|row| row.rank < MAX_ROWS);
-        section.heading = with_short_numbers(&section.heading);
     }
     diagnosis
 }
@@ -125,6 +124,7 @@ fn add_evidence(diagnosis: &mut Diagnosis, run: &Run, explanation: &Explanation)
     }
     for finding in &findings {
         let mut section = finding::section(finding, language_of_user());
+        section.heading = with_short_numbers(&section.heading);
         for row in &mut section.rows {
             row.text = with_short_numbers(&row.text);
         }

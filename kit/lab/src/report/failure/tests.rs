@@ -30,7 +30,7 @@ fn failed(kind: CauseKind, id: CauseId, rows: Vec<ThreadRow>) -> Run {
         servers: "  S0       leads term 4\n".repeat(500),
         waiting: WaitingThreads { rows, remarks: Vec::new() },
         thread: String::from("test"),
-        your_line: Some(line_with("kvraft/src/clerk.rs", ".call(")),
+        your_line: Some(line_with("kvraft/src/clerk.rs", "self.ask(")),
         ..FailedAt::default()
     };
     Run {
@@ -91,7 +91,7 @@ fn a_wrong_transition_is_the_headline_and_the_failure_is_its_harm() {
 
 #[test]
 fn without_a_cause_no_waiting_clerk_or_applier_is_quoted() {
-    let clerk = line_with("kvraft/src/clerk.rs", ".call(");
+    let clerk = line_with("kvraft/src/clerk.rs", "self.ask(");
     let call = ThreadRow { place: Some(clerk), is_call: true, ..applier() };
     for id in [CauseId::ClerkAnswered, CauseId::NoAgreement, CauseId::Linearizable] {
         let text = on_screen(&failed(CauseKind::Check, id, vec![call.clone(), applier()]));
@@ -127,7 +127,7 @@ fn a_lock_that_is_taken_twice_shows_the_call_that_takes_it_again() {
         ..applier()
     };
     let text = on_screen(&failed(CauseKind::Hang, CauseId::Deadlock, vec![applier(), thread]));
-    assert!(text.contains("takes a lock that its thread already holds\n"), "{text}");
+    assert!(text.contains("`on_request_vote` holds a lock, and calls `state`, which"), "{text}");
     assert!(text.contains(&format!("--> {}:9\n", vote())), "{text}");
     assert!(text.contains("took the lock") && text.contains("with the lock held"), "{text}");
     assert!(!text.contains("lib.rs:436") && !text.contains("applier"), "{text}");

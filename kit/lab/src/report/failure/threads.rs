@@ -27,12 +27,17 @@ pub fn add_deadlock(diagnosis: &mut Diagnosis, run: &Run) -> bool {
         functions.extend((!functions.contains(&function)).then_some(function));
     }
     let functions = functions.join(", ");
-    diagnosis.headline = match first.waits_for_itself && first.waits_for_lock {
-        true => say!(
+    let caller = call_under_lock(first).map(SourceLine::name_of);
+    diagnosis.headline = match (first.waits_for_itself && first.waits_for_lock, caller) {
+        (true, Some(caller)) => say!(
+            "deadlock: {caller} holds a lock, and calls {functions}, which takes it again",
+            "死锁：{caller} 持有一把锁，又调用了会再次加这把锁的 {functions}"
+        ),
+        (true, None) => say!(
             "deadlock: {functions} takes a lock that its thread already holds",
             "死锁：{functions} 去加一把它的线程已经持有的锁"
         ),
-        false => say!(
+        (false, _) => say!(
             "deadlock: threads wait for each other, in {functions}",
             "死锁：线程互相等待，位于 {functions}"
         ),
@@ -43,7 +48,9 @@ pub fn add_deadlock(diagnosis: &mut Diagnosis, run: &Run) -> bool {
     for row in &cycle {
         quote_locks(diagnosis, row, Reason::Cause);
     }
-    diagnosis.sections.push(waits(say!("these threads wait:", "这些线程在等待："), &cycle));
+    if !first.waits_for_itself {
+        diagnosis.sections.push(waits(say!("these threads wait:", "这些线程在等待："), &cycle));
+    }
     true
 }
 

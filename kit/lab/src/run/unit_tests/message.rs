@@ -4,8 +4,15 @@
 use super::{CAUGHT_PANIC, UnitFailure};
 
 /// The labels of `labrpc::step_test`.
-const LABELS: [&str; 6] =
-    ["at:       ", "yours:    ", "expected: ", "harm:     ", "scenario: ", "when:     "];
+const LABELS: [&str; 7] = [
+    "cause:    ",
+    "at:       ",
+    "yours:    ",
+    "expected: ",
+    "harm:     ",
+    "scenario: ",
+    "when:     ",
+];
 
 /// The most lines that are shown of a message without labels.
 const UNLABELLED_LINES: usize = 6;
@@ -18,7 +25,9 @@ pub struct StepMessage {
     /// Where the learner's code or the test itself has panicked, as `file:line`.
     pub panicked_at: Option<String>,
     pub situation: Vec<String>,
-    /// Places in the learner's code, and what has happened at each.
+    /// The learner's lines that the failure needs, and what has happened at each.
+    pub causes: Vec<(String, String)>,
+    /// The same for the lines at which it has only shown.
     pub lines: Vec<(String, String)>,
     pub yours: Option<String>,
     pub expected: Option<String>,
@@ -41,10 +50,8 @@ impl UnitFailure {
             last = label.map(|label| label.trim_end_matches([':', ' '])).or(last);
             match (label.is_some(), last) {
                 (_, None) => message.situation.push(text),
-                (true, Some("at")) => {
-                    let line = text.split_once(": ");
-                    message.lines.extend(line.map(|(place, text)| (place.into(), text.into())));
-                }
+                (true, Some("cause")) => message.causes.extend(place_and_text(&text)),
+                (true, Some("at")) => message.lines.extend(place_and_text(&text)),
                 // A value may continue on further lines.
                 (_, Some("yours")) => append(&mut message.yours, text.trim()),
                 (_, Some("expected")) => append(&mut message.expected, text.trim()),
@@ -66,9 +73,10 @@ impl UnitFailure {
         name.trim_start_matches(|it: char| it.is_ascii_digit() || it == '_').replace('_', " ")
     }
 
-    /// Whether the test has described the failure. A panic of an invariant has no such labels.
+    /// Whether the test has described the failure. A panic, as of an invariant, may be due to any step.
     pub fn is_explained(&self) -> bool {
-        self.output.lines().any(|line| split_label(line).is_some())
+        let has_labels = self.output.lines().any(|line| split_label(line).is_some());
+        has_labels && !self.output.contains(CAUGHT_PANIC)
     }
 
     /// Returns the scenario that the message names.
@@ -88,6 +96,10 @@ fn without_column(place: &str) -> Option<String> {
     column.parse::<u32>().ok().map(|_| line.to_owned())
 }
 
+fn place_and_text(row: &str) -> Option<(String, String)> {
+    row.split_once(": ").map(|(place, text)| (place.to_owned(), text.to_owned()))
+}
+
 fn append(value: &mut Option<String>, text: &str) {
     *value = Some(value.take().map_or(text.to_owned(), |start| format!("{start} {text}")));
 }
@@ -105,14 +117,15 @@ mod tests {
     #[test]
     fn a_message_is_read_up_to_its_last_label() {
         let message = read(
-            "steps.rs:1:2:\nS0 locks.\nat:       a.rs:57: calls `state`: twice\nyours:    [1,\n 2]\n\
+            "steps.rs:1:2:\nS0 locks.\ncause:    a.rs:57: calls `state`: twice\nyours:    [1,\n 2]\n\
              expected: []\nharm:     It hangs.\nthreads",
         );
         let expected = StepMessage {
             place: Some("steps.rs:1:2".into()),
             panicked_at: Some("steps.rs:1".into()),
             situation: vec!["S0 locks.".into()],
-            lines: vec![("a.rs:57".into(), "calls `state`: twice".into())],
+            lines: Vec::new(),
+            causes: vec![("a.rs:57".into(), "calls `state`: twice".into())],
             yours: Some("[1, 2]".into()),
             expected: Some("[]".into()),
             harm: Some("It hangs.".into()),
