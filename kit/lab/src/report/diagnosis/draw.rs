@@ -8,6 +8,7 @@ use annotate_snippets::{
     Annotation, AnnotationKind, Element, Group, Level, Origin, Renderer, Snippet,
 };
 use course::sorted;
+use labos::terminal::enable_escape_codes;
 use std::io::{IsTerminal, stdout};
 use textwrap::core::display_width;
 
@@ -107,7 +108,7 @@ pub fn draw_sections(sections: &[Section], width: usize) -> String {
 /// terminal, spaces fill each row, so that the terminal wraps it between words.
 fn headline(text: &str, is_warning: bool, width: usize) -> String {
     let text = printable(text);
-    if !stdout().is_terminal() {
+    if !stdout().is_terminal() || !enable_escape_codes() {
         return text;
     }
     let indent = " ".repeat(if is_warning { "warning: ".len() } else { "error: ".len() });
