@@ -27,7 +27,7 @@ pub fn section(finding: &Finding, language: Language) -> Section {
 /// Returns a detail with the words that let it stand without its label.
 fn sentence(detail: &Detail, language: Language) -> String {
     let opening = match detail.label.id {
-        "label-handling" => language.choose("it handled ", "它处理了"),
+        "label-handling" => language.choose("it handled ", "它处理了 "),
         "label-longest" => language.choose("the longest wait was ", "最长的等待是 "),
         "label-since" => language.choose("since then, ", "此后，"),
         "label-earlier" => language.choose("before that, ", "在此之前，"),

@@ -92,8 +92,8 @@ pub fn add_wrong_step(diagnosis: &mut Diagnosis, wrong: &Finding) {
     let changes = wrong.details.iter().filter(|detail| is_change(detail));
     let changes = Vec::from_iter(changes.map(|change| change.text.text(language))).join(", ");
     let heading = match handled.map(|detail| detail.text.text(language)) {
-        Some(message) if changes.is_empty() => say!("it handled {message}", "它处理了{message}"),
-        Some(message) => say!("it handled {message}; {changes}", "它处理了{message}；{changes}"),
+        Some(message) if changes.is_empty() => say!("it handled {message}", "它处理了 {message}"),
+        Some(message) => say!("it handled {message}; {changes}", "它处理了 {message}；{changes}"),
         None => changes,
     };
     let mut section = Section::new(heading);
