@@ -15,7 +15,7 @@
 //! the block shows. A `console` block begins with the command.
 //!
 //! ```text
-//! <!-- report broken-rule: servers, events -3, what..again -->
+//! <!-- report broken-rule: FAIL, error..harm, again -->
 //! ```
 //!
 //! Comments cannot be nested. So if the block begins a hidden passage, the comment is directly

@@ -16,15 +16,14 @@ use staff::zoo::firing;
 use staff::zoo::patch::{Kind, Patch, Zoo};
 use staff::zoo::plant::Planter;
 use std::fs;
+use textwrap::{Options, WordSplitter};
 
 /// With these settings, the output depends neither on the cores nor on the user's environment.
 const SETTINGS: [&str; 4] = ["JOBS=1", "LC_ALL=C", "NO_COLOR=1", "RUST_BACKTRACE=0"];
 
-/// The labels of the entries that depend on this machine's paths or on real time.
-const NOISY_LABELS: [&str; 4] = ["picture", "files", "shrunk", "more"];
-
-/// Words of the lines that sum up a command or show its progress, in real time.
-const NOISY_WORDS: [&str; 4] = [" s of CPU", " scenarios of ", " tests done, ", " seeds done, "];
+/// Words of the entries that show real time: a command's progress, and how long it took.
+const NOISY_WORDS: [&str; 5] =
+    [" s of CPU", " scenarios of ", " tests done, ", " seeds done, ", "note: shrunk from "];
 
 /// Checks that each command still prints its stored report. Tidy compares the samples with these.
 pub(super) fn compare(check: &CheckRun) -> Result<(), Problem> {
@@ -70,7 +69,7 @@ fn repeat(course: &Course, stored: &[StoredReport]) -> Result<Vec<StoredReport>,
         };
         for report in group {
             println!("{}: make {}", report.name, report.arguments);
-            let output = without_noise(&run(report, &work_tree)?);
+            let output = without_noise(&run(report, &work_tree)?, report.columns);
             repeated.push(StoredReport { output, ..report.clone() });
         }
     }
@@ -161,28 +160,32 @@ fn without_counter(mut tree: Tree, sources: Tree) -> Tree {
 }
 
 /// Leaves out the entries that differ from machine to machine. The output of a failure begins with
-/// what was shrunk or with its heading, because the lines above show the progress in real time.
-fn without_noise(output: &str) -> String {
+/// its first note or its heading, because the lines above show the progress in real time.
+fn without_noise(output: &str, columns: u16) -> String {
     let mut text = String::new();
     let mut is_noise = false;
     let lines: Vec<&str> = output.lines().collect();
-    let heading = lines.iter().rposition(|line| {
-        let has_title = line.contains("  Test (") || line.contains("  Test: ");
-        begins_entry(line) && (has_title || line.ends_with(", simulated"))
-    });
-    let shrunk =
-        lines.iter().rposition(|line| has_label(line, "scenario") || has_label(line, "smaller"));
-    for &line in &lines[shrunk.into_iter().chain(heading).min().unwrap_or(0)..] {
+    let is_heading =
+        |line: &&str| ["  Test (", "  Test: "].iter().any(|title| line.contains(title));
+    let heading = lines.iter().rposition(|line| is_heading(line) || line.ends_with(", simulated"));
+    let note = lines.iter().position(|line| line.starts_with("note: the "));
+    for &line in &lines[note.into_iter().chain(heading).min().unwrap_or(0)..] {
         if begins_entry(line) {
-            is_noise = line.starts_with(' ')
-                && NOISY_LABELS.iter().any(|label| has_label(line, label))
-                || NOISY_WORDS.iter().any(|words| line.contains(words));
+            is_noise = NOISY_WORDS.iter().any(|words| line.contains(words));
         }
         if !is_noise {
-            text.extend([line.trim_end(), "\n"]);
+            text.extend([&as_in_terminal(line.trim_end(), columns), "\n"]);
         }
     }
     format!("{}\n", text.trim_end())
+}
+
+/// In a pipe, a headline is one line. A terminal shows it wrapped, and indented under its text.
+fn as_in_terminal(line: &str, columns: u16) -> String {
+    let level = ["error: ", "warning: "].into_iter().find(|level| line.starts_with(level));
+    let Some(indent) = level.map(|level| " ".repeat(level.len())) else { return line.to_owned() };
+    let options = Options::new(columns.into()).subsequent_indent(&indent).break_words(false);
+    textwrap::fill(line, options.word_splitter(WordSplitter::NoHyphenation))
 }
 
 fn first_difference(stored: &str, printed: &str) -> Option<String> {
@@ -192,19 +195,20 @@ fn first_difference(stored: &str, printed: &str) -> Option<String> {
 }
 
 #[test]
-fn paths_and_real_times_are_left_out() {
-    let output = "  seed     6\n  files    /a/long\n           /path/\n  what     lost\n\
-                  0.3 s, 0.1 s of CPU, largest test process 9 MiB\n";
-    assert_eq!(without_noise(output), "  seed     6\n  what     lost\n");
-    assert_eq!(without_noise("9/20 seeds done, 50 per minute, 0 failed\nPASS\n"), "PASS\n");
-    let hunt = "0 scenarios, 0 per minute\nFAIL  a  Test (2A): b\n  shrunk   in 9 s\n\n";
-    assert_eq!(without_noise(hunt), "FAIL  a  Test (2A): b\n");
+fn real_times_are_left_out() {
+    assert_eq!(without_noise("PASS\n0.3 s, 0.1 s of CPU, largest process 9 MiB\n", 80), "PASS\n");
+    assert_eq!(without_noise("9/20 seeds done, 50 per minute, 0 failed\nPASS\n", 80), "PASS\n");
+    let found = "note: the scenario:\n\nFAIL  a  Test (2A): b\n";
+    let hunt = found.replace(":\n", ":\nnote: shrunk from 9 actions\n      to 2 in 9 s\n");
+    assert_eq!(without_noise(&format!("0 scenarios, 0 per minute\n{hunt}"), 80), found);
 }
 
 #[test]
-fn the_result_of_shrinking_is_kept() {
-    let result = "  smaller  without preemptions\n\nFAIL  a  Test: b (3A)\n";
-    assert_eq!(without_noise(&format!("21 runs so far\n{result}")), result);
+fn a_headline_is_wrapped_as_in_a_terminal() {
+    assert_eq!(
+        without_noise("error: a well-known bug\n", 18),
+        "error: a\n       well-known\n       bug\n"
+    );
 }
 
 #[test]

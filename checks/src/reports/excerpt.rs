@@ -5,9 +5,9 @@
 //!
 //! | part | lines |
 //! |---|---|
-//! | `what` | the entry that begins with these words |
-//! | `what..again` | both entries, and all between them |
-//! | `events -3` | the entry's first line, and its last three |
+//! | `harm` | the entry that begins with these words |
+//! | `error..again` | both entries, and all between them |
+//! | `seconds -3` | the entry's first line, and its last three |
 //! | `test +1` | the entry, and one more line, such as the row below a table's heading |
 
 use std::collections::BTreeSet;
@@ -33,22 +33,16 @@ pub fn excerpt(output: &str, parts: &str) -> Result<String, String> {
     Ok(text)
 }
 
-/// Replaces the code that `look at` quotes with dots, because it is the reference's.
+/// Replaces the quoted code with dots if it has a guess, which is a rule of the reference.
 pub fn without_code(sample: &str) -> String {
-    let mut text = String::new();
-    let mut is_quoting = false;
-    for line in sample.lines() {
-        if begins_entry(line) {
-            is_quoting = has_label(line, "look at");
+    let has_guess = sample.contains("^ guess");
+    let hidden = |line: &str| match line.split_once(" | ") {
+        Some((number, code)) if has_guess && number.trim().parse::<u32>().is_ok() => {
+            format!("{}...\n", line.strip_suffix(code.trim_start()).unwrap_or_default())
         }
-        match line.split_once(": ") {
-            _ if !is_quoting || begins_entry(line) => text.extend([line, "\n"]),
-            Some((start, _)) if start.contains(".rs:") => text.extend([start, ": ...\n"]),
-            // The code goes on in this line.
-            _ => {}
-        }
-    }
-    text
+        _ => format!("{line}\n"),
+    };
+    sample.lines().map(hidden).collect()
 }
 
 fn lines_of_part(lines: &[&str], part: &str) -> Result<Vec<usize>, String> {
@@ -85,15 +79,16 @@ fn entry(lines: &[&str], words: &str) -> Result<Range<usize>, String> {
     Ok(start..start + 1 + more)
 }
 
-/// Whether a line begins with these whole words.
+/// Whether a line begins with these whole words. The `=` of a remark does not count.
 pub fn has_label(line: &str, words: &str) -> bool {
-    let rest = line.trim_start().strip_prefix(words);
-    rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
+    let rest = line.trim_start_matches([' ', '=']).strip_prefix(words);
+    rest.is_some_and(|rest| rest.is_empty() || rest.starts_with([' ', ':']))
 }
 
-/// A line continues an entry if it is indented further than a label, or begins with a time.
+/// A line continues an entry if it is indented or quotes code, except for remarks and locations.
 pub fn begins_entry(line: &str) -> bool {
-    let first_word = line.split_whitespace().next().unwrap_or_default();
-    let is_event = line.starts_with(' ') && first_word.parse::<f64>().is_ok();
-    !line.starts_with("   ") && !is_event
+    let is_code = line.starts_with("...")
+        || line.split_once(" |").is_some_and(|(number, _)| number.parse::<u32>().is_ok());
+    let is_marked = ["= ", "--> "].iter().any(|mark| line.trim_start().starts_with(mark));
+    is_marked || !line.starts_with(' ') && !is_code
 }

@@ -12,9 +12,9 @@ const OUTPUT: [&str; 9] = [
     "HANG  ",
     "TIMEOUT  ",
     "  ... Passed --",
-    "  what     ",
-    "  wrong    ",
-    "  clue     ",
+    "error: ",
+    "warning: ",
+    "again  ",
 ];
 
 #[test]
@@ -51,17 +51,17 @@ fn false_samples(page: &Source, stored: &[StoredReport]) -> Vec<String> {
 
 #[test]
 fn a_sample_that_was_typed_or_edited_is_found() {
-    let text = "Command: make sim\nScreen: 80x24\n\n  what     lost\n";
+    let text = "Command: make sim\nScreen: 80x24\n\nerror: lost\n";
     let stored = [StoredReport::parse("lost", text).expect("a stored report")];
     let found = |text: &str| false_samples(&Source::new("docs/a.md", text), &stored);
-    assert_tidy(found("<!-- report lost: what -->\n```text\n  what     lost\n```\n"));
-    let hidden = "<!-- only 2026\n```text\n  what     lost\n```\n-->\n";
-    assert_tidy(found(&format!("<!-- report lost: what -->\n{hidden}")));
+    assert_tidy(found("<!-- report lost: error -->\n```text\nerror: lost\n```\n"));
+    let hidden = "<!-- only 2026\n```text\nerror: lost\n```\n-->\n";
+    assert_tidy(found(&format!("<!-- report lost: error -->\n{hidden}")));
     for (page, line) in [
         (hidden, 2),
-        ("Text.\n```text\n  what     lost\n```\n", 2),
-        ("<!-- report lost: what -->\n```text\n  what     found\n```\n", 3),
-        ("<!-- report other: what -->\n```text\n  what     lost\n```\n", 1),
+        ("Text.\n```text\nerror: lost\n```\n", 2),
+        ("<!-- report lost: error -->\n```text\nerror: found\n```\n", 3),
+        ("<!-- report other: error -->\n```text\nerror: lost\n```\n", 1),
     ] {
         let found = found(page);
         assert!(

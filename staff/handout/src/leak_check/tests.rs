@@ -103,7 +103,7 @@ fn what_a_task_says_is_no_leftover() {
 #[test]
 fn a_line_is_found_inside_a_longer_one_and_when_it_is_cut_off() {
     for (text, expected) in [
-        (format!("  look at  vote: {VOTED}  raft/src/vote.rs:6"), 1),
+        (format!("16 |     {VOTED}  // raft/src/vote.rs"), 1),
         (format!("写下`{VOTED}`即可"), 1),
         (format!("vote: {} ...", &VOTED[..35]), 1),
         (format!("vote: {} ...  and more words of a report", &VOTED[..14]), 0),
