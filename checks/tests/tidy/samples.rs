@@ -21,7 +21,9 @@ const OUTPUT: [&str; 9] = [
 fn samples_come_from_stored_reports() {
     let stored = reports::read_all().expect("the stored reports can be read");
     let sources = sources();
-    let pages = sources.iter().filter(|source| source.is("md"));
+    // The check `loop` compares the screens of "Start here" with the watch.
+    let pages =
+        sources.iter().filter(|page| page.is("md") && !page.path.ends_with("start-here.md"));
     assert_tidy(pages.flat_map(|page| false_samples(page, &stored)).collect());
 }
 
