@@ -1,12 +1,14 @@
 //! Finds the scenario in a report of the hunt that was pasted into a file:
 //!
 //! ```text
-//!   scenario of part 2A, where A is S2, B is S0, C is S1
-//!         1  start 3 servers
-//!         2  isolate S2
-//!         3  settle   # ends every scenario
-//!   what     ...
+//! note: the scenario of part 2A, where A is S2, B is S0, C is S1
+//!     1  start 3 servers
+//!     2  isolate S2
+//!     3  settle   # ends every scenario
+//! note: ...
 //! ```
+//!
+//! Up to 2026.9, the heading began with `scenario`, and the rest had a column of labels.
 
 use super::lines::Line;
 use super::{FILE_NAME, LineError, read_step};
@@ -15,7 +17,10 @@ use crate::{AnyStep, Step};
 /// Returns the name of the part, if this line is the heading of a scenario in a report.
 pub(super) fn part_in_heading(line: &Line) -> Option<String> {
     match line.text.to_lowercase().split_whitespace().collect::<Vec<_>>()[..] {
-        ["scenario", "of", "part", name, ..] => Some(name.trim_end_matches([',', ';']).to_owned()),
+        ["scenario", "of", "part", name, ..]
+        | ["note:", "the", "scenario", "of", "part", name, ..] => {
+            Some(name.trim_end_matches([',', ';']).to_owned())
+        }
         _ => None,
     }
 }
@@ -98,8 +103,8 @@ fn continues_heading(line: &Line) -> bool {
     line.numbered_words().0.is_none() && step_in(line).is_none()
 }
 
-/// The rest of a report has a column of labels, or is left out with `...`.
+/// The rest of a report has labels, or is left out with `...`.
 fn continues_report(line: &Line) -> bool {
     let has_label = line.text.split_once("  ").is_some_and(|(label, _)| label.len() < 9);
-    (has_label || line.text == "...") && continues_heading(line)
+    (has_label || line.text.starts_with("note: ") || line.text == "...") && continues_heading(line)
 }

@@ -126,6 +126,25 @@ fn a_pasted_report_is_read_unless_steps_would_be_lost() {
 }
 
 #[test]
+fn a_pasted_diagnosis_is_read() {
+    let screen = "\
+note: the scenario of part 2B, where A is S2, B is S0, C
+      is S1
+    1  start 3 servers
+    2  give the leader 1 command   # had no effect
+    3  settle   # ends every scenario; the failure came here
+note: it fails in 36 of 100 seeds; this saves it as a test:
+  make keep NAME=my-bug
+
+FAIL  hunt_2b  Test (2B): the hunt
+error: no agreement
+137 | if !self.state().1 {
+again  make replay
+";
+    assert_eq!(screen.parse::<Scenario>(), GOOD.parse());
+}
+
+#[test]
 fn a_pasted_report_may_name_servers_in_the_place_of_letters() {
     let steps = ["start 3 servers", "isolate A", "cut B from C", "give C 2 commands"];
     let report = |cast: &str, named: &str| {
