@@ -7,6 +7,7 @@ use labrt::sync::{Condvar, Mutex, MutexGuard};
 use labrt::thread;
 use std::fs;
 use std::sync::Arc;
+use std::time::Duration;
 
 const ENOUGH_POINTS: u64 = 1_000_000;
 const MAX_SEEDS: usize = 6;
@@ -59,8 +60,15 @@ fn while_stepping_down(work: fn(&Server)) -> Figures {
 
 /// Returns the answers for the first seeds that fail.
 fn search(points: u64, scenario: fn() -> Figures) -> Vec<Option<RaceSearch>> {
-    let settings = [("PREEMPT", "0.5")];
-    let failed = simulate_as(&seeds_of("0..40"), &settings, scenario);
+    search_with(&[("PREEMPT", "0.5")], points, scenario)
+}
+
+fn search_with(
+    settings: &[(&'static str, &str)],
+    points: u64,
+    scenario: fn() -> Figures,
+) -> Vec<Option<RaceSearch>> {
+    let failed = simulate_as(&seeds_of("0..40"), settings, scenario);
     let seeds = failed.seeds(course::RunVerdict::Fail);
     assert!(seeds.len() >= 2, "{}", failed.output);
     let examine = |seed: &u64| {
@@ -68,7 +76,7 @@ fn search(points: u64, scenario: fn() -> Figures) -> Vec<Option<RaceSearch>> {
         let result = Some(directory.0.join("outcome.json"));
         let seeds = seeds_of(&format!("{seed}..{}", seed + 1));
         let request = TestRequest { race_points: Some(points), result, ..seeds };
-        let left = simulate_as(&request, &settings, scenario);
+        let left = simulate_as(&request, settings, scenario);
         assert!(left.status.success(), "{}", left.output);
         let answer = fs::read(directory.0.join(RaceSearch::FILE)).ok()?;
         Some(serde_json::from_slice(&answer).unwrap())
@@ -132,7 +140,61 @@ fn a_gap_is_not_blamed_if_one_lock_around_it_would_fix_nothing() {
             server.append();
         })
     };
-    assert!(search(ENOUGH_POINTS, scenario).iter().all(Option::is_none));
+    assert!(!search(ENOUGH_POINTS, scenario).iter().any(is_found));
+}
+
+fn is_found(answer: &Option<RaceSearch>) -> bool {
+    matches!(answer, Some(RaceSearch::Found(_)))
+}
+
+/// A submit that registers only after it has started its command, as in a service.
+#[derive(Default)]
+struct Service {
+    is_started: Mutex<bool>,
+    started: Condvar,
+    is_registered: Mutex<bool>,
+}
+
+impl Service {
+    fn start(&self) {
+        let mut is_started = self.is_started.lock();
+        *is_started = true;
+        self.started.notify_all();
+    }
+
+    fn submit(&self) {
+        self.start();
+        *self.is_registered.lock() = false;
+        *self.is_registered.lock() = true;
+    }
+
+    fn apply(&self) -> bool {
+        self.started.wait_while(&mut self.is_started.lock(), |is_started| !*is_started);
+        *self.is_registered.lock()
+    }
+}
+
+#[test]
+fn a_race_begins_at_the_call_that_another_lock_protects() {
+    let scenario = || {
+        let service = Arc::new(Service::default());
+        let other = service.clone();
+        let applier = thread::spawn(move || other.apply());
+        thread::sleep(Duration::from_millis(50));
+        let handler = thread::Builder::new().server("S0").spawn(move || service.submit());
+        handler.unwrap().join().unwrap();
+        assert!(applier.join().unwrap(), "nobody waits for the command");
+        FIGURES
+    };
+    let mut ends = Vec::new();
+    // These settings pause the thread only between its two last locks.
+    for answer in search_with(&[("PREEMPT", "0"), ("LATE", "relock")], ENOUGH_POINTS, scenario) {
+        if let Some(RaceSearch::Found(race)) = answer {
+            assert_eq!(code(&race.before), "self.start();");
+            ends.push(code(&race.after));
+        }
+    }
+    assert!(ends.contains(&"*self.is_registered.lock() = true;"), "{ends:?}");
 }
 
 #[test]

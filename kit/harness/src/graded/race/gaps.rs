@@ -33,6 +33,8 @@ pub(super) struct Gap {
     pub(super) pauses: Vec<usize>,
     /// The first choice after the gap.
     pub(super) later_choices: usize,
+    /// The gap with the same end that begins one unlock earlier, if that released another lock.
+    pub(super) wider: Option<Box<Gap>>,
 }
 
 impl Gap {
@@ -57,8 +59,9 @@ impl Gap {
         ends.into_iter().filter_map(pause).collect()
     }
 
-    pub(super) fn accesses(&self) -> impl Iterator<Item = usize> {
-        self.intruders.iter().copied().chain(self.locked).chain([self.start, self.end])
+    pub(super) fn accesses(&self) -> Vec<usize> {
+        let own = self.intruders.iter().copied().chain(self.locked).chain([self.start, self.end]);
+        own.chain(self.wider.iter().flat_map(|wider| wider.accesses())).collect()
     }
 }
 
@@ -76,7 +79,18 @@ pub(super) fn suspects(accesses: &[Access], choices: &Choices) -> Vec<Gap> {
                 let Some(starts) = starts.get(&access.thread) else { continue };
                 let same_lock = starts.iter().rfind(|it| accesses[**it].object == access.object);
                 let start = same_lock.or(starts.last());
-                gaps.extend(start.and_then(|start| between(accesses, choices, *start, index)));
+                let Some(mut gap) = start.and_then(|it| between(accesses, choices, *it, index))
+                else {
+                    continue;
+                };
+                let earlier = starts.iter().rfind(|it| Some(**it) < gap.locked);
+                let other_lock = earlier.filter(|it| {
+                    accesses[**it].kind == ActionKind::Unlock
+                        && accesses[**it].object != access.object
+                });
+                gap.wider =
+                    other_lock.and_then(|it| between(accesses, choices, *it, index)).map(Box::new);
+                gaps.push(gap);
             }
         }
     }
@@ -133,5 +147,6 @@ fn between(accesses: &[Access], choices: &Choices, start: usize, end: usize) -> 
         }
         _ => None,
     };
-    Some(Gap { locked, start, intruders, end, pauses, later_choices: last.position.choices })
+    let later_choices = last.position.choices;
+    Some(Gap { locked, start, intruders, end, pauses, later_choices, wider: None })
 }

@@ -1,4 +1,4 @@
-//! Searches for a simulated seed that fails like a given run.
+//! Searches for a simulated seed that fails like a run on real threads.
 
 use crate::run::profile::Profile;
 use crate::run::runner::Runner;
@@ -14,22 +14,11 @@ const OPTIMIZED_POINTS: u64 = 6_000_000;
 const POINTS_PER_SEED: u64 = 2_000;
 const POINTS_PER_PROCESS: u64 = 20_000;
 
-/// A seed may need far more work than the reference does. This ends a search for real threads.
+/// A seed may need far more work than the reference does. This ends the search.
 const MAX_TIME: Duration = Duration::from_secs(3);
 
 /// `lab shrink` does this many times as much.
 pub(super) const THOROUGH_FACTOR: u32 = 10;
-
-/// Where a search begins, and when it gives up.
-pub(super) struct Limits {
-    pub first_seed: u64,
-    pub points: u64,
-    pub time: Duration,
-}
-
-pub(super) fn points_for(profile: Profile) -> u64 {
-    if profile == Profile::Optimized { OPTIMIZED_POINTS } else { UNOPTIMIZED_POINTS }
-}
 
 impl Runner<'_> {
     /// Simulates the seeds from 0 on, for as long as a diagnosis can wait. Also returns the run of
@@ -40,8 +29,7 @@ impl Runner<'_> {
         run: &Run,
         profile: Profile,
     ) -> (Option<SeedSearch>, Option<Run>) {
-        let limits = Limits { first_seed: 0, points: points_for(profile), time: MAX_TIME };
-        let (tried, similar) = self.search_within(selected, run, &limits);
+        let (tried, similar) = self.search_within(selected, run, profile, 1);
         let found = similar.as_ref().map(|similar| similar.seed);
         ((tried > 0).then_some(SeedSearch { tried, found }), similar)
     }
@@ -52,27 +40,28 @@ impl Runner<'_> {
         run: &Run,
         profile: Profile,
     ) -> (u64, Option<Run>) {
-        let points = points_for(profile) * u64::from(THOROUGH_FACTOR);
-        let limits = Limits { first_seed: 0, points, time: MAX_TIME * THOROUGH_FACTOR };
-        self.search_within(selected, run, &limits)
+        self.search_within(selected, run, profile, THOROUGH_FACTOR)
     }
 
     /// Returns how many seeds have ended, and the last of them if it fails like the run.
-    pub(super) fn search_within(
+    fn search_within(
         &self,
         selected: &SelectedTest,
         run: &Run,
-        limits: &Limits,
+        profile: Profile,
+        factor: u32,
     ) -> (u64, Option<Run>) {
+        let points =
+            if profile == Profile::Optimized { OPTIMIZED_POINTS } else { UNOPTIMIZED_POINTS };
+        let budget = points * u64::from(factor);
         let usual = selected.test.scheduling_points + POINTS_PER_SEED;
         let request = TestRequest { mode: Mode::Sim, until_failure: true, ..self.request.clone() };
-        let deadline = Instant::now() + limits.time;
+        let deadline = Instant::now() + MAX_TIME * factor;
         let mut tried = 0;
-        let mut left = limits.points;
-        while left > 0 && usual <= 4 * limits.points {
+        let mut left = budget;
+        while left > 0 && usual <= 4 * budget {
             let time = deadline.saturating_duration_since(Instant::now());
-            let first = limits.first_seed.saturating_add(tried);
-            let seeds = format!("{first}..{}", first.saturating_add((left / usual).max(1)));
+            let seeds = format!("{tried}..{}", tried + (left / usual).max(1));
             let Ok(seeds) = seeds.parse() else { break };
             let Ok(outcome) = self.simulate_within(selected, seeds, &request, time) else { break };
             let is_killed =
