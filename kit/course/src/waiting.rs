@@ -43,10 +43,13 @@ pub struct ThreadRow {
     pub held_locks: Vec<String>,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub waits_for_lock: bool,
+    /// Whether a server's thread has waited for long, and without a deadline.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_long_wait: bool,
     /// Whether one of the threads waits for itself, perhaps through others.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_in_cycle: bool,
-    /// Whether one of the threads waits for itself directly.
+    /// Whether the thread is a cycle by itself.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub waits_for_itself: bool,
 }

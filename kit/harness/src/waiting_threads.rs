@@ -43,17 +43,14 @@ impl RunContext {
 
     /// The table of the failure, as the run's record contains it.
     pub(crate) fn waiting_threads(&self) -> WaitingThreads {
-        let frames = self.frames_of_rows.lock();
         let clues = self.clues();
+        // A cycle of locks ends the run at once, and has no table.
+        if let Some(cycle) = clues.cycle {
+            return WaitingThreads { rows: rows_of_cycle(cycle.threads()), remarks: Vec::new() };
+        }
+        let frames = self.frames_of_rows.lock();
         let table = clues.threads;
-        // The thread that closes a cycle has not waited long, so only the cycle has its caller.
-        let closing = clues.cycle.and_then(|cycle| cycle.threads().into_iter().next());
         let callers_of = |row: &ThreadRow| {
-            let is_closing = |it: &&CycleThread| row.place.as_ref() == Some(&it.waits_at);
-            let call = closing.as_ref().filter(is_closing).and_then(|thread| thread.call.clone());
-            if let Some((place, _)) = call.filter(|_| row.is_in_cycle) {
-                return vec![place];
-            }
             let is_same = |own: &ThreadRow| own.name == row.name && own.place == row.place;
             let own = table.rows.iter().position(is_same).and_then(|index| frames.get(&index));
             let places = own.into_iter().flatten().map(|frame| frame.place.clone());
@@ -64,6 +61,7 @@ impl RunContext {
             callers: callers_of(&row),
             is_idle_applier: is_idle_applier(&row),
             is_call: row.is_call,
+            is_long_wait: row.long_wait.is_some() && !row.is_call,
             servers: row.servers,
             name: row.name,
             family: row.family,
@@ -74,13 +72,32 @@ impl RunContext {
             held_locks: row.held_locks,
             waits_for_lock: row.waits_for_lock,
             is_in_cycle: row.is_in_cycle,
-            waits_for_itself: row.waits_for_itself,
+            waits_for_itself: false,
         };
         WaitingThreads {
             rows: table.rows.into_iter().map(convert).collect(),
             remarks: table.remarks,
         }
     }
+}
+
+fn rows_of_cycle(threads: Vec<CycleThread>) -> Vec<course::ThreadRow> {
+    let waits_for_itself = threads.len() == 1;
+    let row = |(CycleThread { took_at, waits_at, wanted_lock, call }, number)| course::ThreadRow {
+        name: format!("thread {number}"),
+        doing: match &wanted_lock {
+            Some(lock) => format!("waits for the {lock}, in {waits_at}"),
+            None => format!("waits for a thread to end, in {waits_at}"),
+        },
+        place: Some(waits_at),
+        callers: Vec::from_iter(call.map(|(place, _)| place)),
+        held_locks: Vec::from_iter(took_at),
+        waits_for_lock: wanted_lock.is_some(),
+        is_in_cycle: true,
+        waits_for_itself,
+        ..course::ThreadRow::default()
+    };
+    threads.into_iter().zip(1..).map(row).collect()
 }
 
 fn describe_call_of_test(table: &ThreadTable, frames: &FramesOfRows) -> Option<String> {

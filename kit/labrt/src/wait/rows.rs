@@ -48,8 +48,6 @@ pub struct ThreadRow {
     pub waits_for_lock: bool,
     /// Whether one of the threads waits for itself, perhaps through others.
     pub is_in_cycle: bool,
-    /// Whether one of the threads waits for itself directly.
-    pub waits_for_itself: bool,
 }
 
 impl fmt::Display for ThreadTable {

@@ -178,7 +178,6 @@ impl ThreadGroup<'_> {
             held_locks: self.held_locks(snapshots),
             waits_for_lock: first.activity == Activity::WantsLock,
             is_in_cycle: self.0.iter().any(|thread| thread.is_in_cycle),
-            waits_for_itself: self.0.iter().any(|it| it.awaited_threads.contains(&it.info.number)),
         }
     }
 
