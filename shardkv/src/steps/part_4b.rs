@@ -276,7 +276,8 @@ fn step_3_a_group_serves_a_shard_only_while_it_owns_it() {
         service.publish(&[A, Gid::NONE]);
         service.expect_configuration(A, 1, &first_configuration());
         let case = Case::new(
-            "Group 100 does not own shard 1 (`Group::served`).",
+            "Group 100 does not own shard 1. `Group::served` must refuse the request, and the \
+             handler must pass that refusal on.",
             "The shard's owner never sees a write that another group accepts.",
         );
         service.expect(A, &append(1, 1, "a"), &PutAppendReply::WrongGroup, &case);
