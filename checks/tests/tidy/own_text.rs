@@ -49,7 +49,7 @@ const READERS: &[(&str, &str)] = &[
     ("kit/lab/src/run/artifacts.rs", "the line between the two parts of report.txt"),
     ("kit/lab/src/run/build_error.rs", "Cargo's output"),
     ("kit/lab/src/run/contract.rs", "the comments of signatures.rs"),
-    ("kit/lab/src/run/unit_tests.rs", "the output of Rust's test runner"),
+    ("kit/lab/src/run/unit_tests", "the output of Rust's test runner"),
     ("kit/lab/src/run/verdict.rs", "the last output of a process that could not report"),
     ("kit/lab/src/sources.rs", "the student's source code"),
     ("kit/lab/src/scenario_files.rs", "the names of files"),

@@ -3,6 +3,7 @@
 //! line that repeats the run under a debugger. If a seed fails only after other seeds in the same
 //! process, `--seeds` lists them all.
 
+mod notes;
 mod recorded;
 
 pub use recorded::replay_and_keep;
@@ -14,8 +15,7 @@ use crate::kept_runs;
 use crate::progress::Progress;
 use crate::report::color::Colors;
 use crate::report::console::Console;
-use crate::report::diagnosis::{Section, draw_sections};
-use crate::report::failure::{Failure, Report};
+use crate::report::diagnosis::draw_sections;
 use crate::report::json::TestReportJson;
 use crate::report::json_file::open_json;
 use crate::report::{one_run, steps, terminal, unsafe_step};
@@ -28,12 +28,12 @@ use crate::run::simulate::LoggedRun;
 use crate::select::{SelectedTest, check_known, select};
 use crate::session::Session;
 use crate::test::test;
-use crate::text::{after, counted, short, without_controls};
+use crate::text::{counted, short, without_controls};
 use course::{
     ChoicesFile, ChoicesHeader, Course, MAKE, Mode, RecordFile, Run, RunVerdict, SeedLog, Seeds,
     TestRequest,
 };
-use std::env::consts::ARCH;
+use notes::{earlier_failure_note, final_summary, origin_lines, whole_report};
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -208,23 +208,6 @@ impl Replay<'_> {
     }
 }
 
-/// Returns the details of a failure with these notes, and then its diagnosis.
-fn whole_report(inquiry: &Inquiry, run: &mut Run, notes: Vec<Section>) -> String {
-    // The build for a debugger is too slow for a search.
-    let step = match inquiry.built.profile {
-        Profile::Debugger => None,
-        _ => inquiry.examine(run).0,
-    };
-    let failure = Failure { step: step.as_ref(), ..Failure::new(inquiry.selected, run) };
-    let screen = terminal::screen_of_failure();
-    let Report { mut diagnosis, mut details } = failure.report(screen.width);
-    // The user has just typed that command.
-    diagnosis.again = None;
-    details.extend(notes);
-    let details = draw_sections(&details, terminal::width());
-    format!("{details}\n{}", failure.screen(&diagnosis, Colors::for_stdout(), screen))
-}
-
 fn debugger_commands(process: &TestProcess) -> String {
     let with = |(name, start)| format!("under {name}:\n{}\n", process.debugger_command_line(start));
     format!("\n{}", labos::shell::DEBUGGERS.map(with).join("\nor "))
@@ -295,23 +278,6 @@ fn stored_scenario(choices: &Path, header: &ChoicesHeader) -> Result<PathBuf, Co
     Ok(labos::files::canonical(&file).map_err(missing)?)
 }
 
-/// Says how the kit and the processor that wrote a record differ from these. Either may be the
-/// reason why a replay goes another way.
-fn origin_lines(kit: &str, processor: Option<&str>) -> Vec<Section> {
-    let mut notes = Vec::new();
-    let ours = course::version();
-    if kit != ours {
-        notes.push(Section::new(format!("the record is of {kit}, and this kit is {ours}")));
-    }
-    if let Some(other) = processor.filter(|it| *it != ARCH) {
-        notes.push(Section::new(format!(
-            "the record is of {other}, and this is {ARCH}, where a large HashMap or HashSet has \
-             another order; a BTreeMap has not"
-        )));
-    }
-    notes
-}
-
 fn last_simulated(arguments: &TestArguments) -> Result<(String, u64), CommandError> {
     if kept_runs::advised_step().is_some() {
         kept_runs::latest()?;
@@ -361,46 +327,6 @@ fn copy_shrink_results(earlier: &RunFiles, files: &RunFiles) -> io::Result<()> {
 
 fn read_outcome(outcome: &Path) -> Option<Run> {
     SeedLog::read(outcome).ok()?.ended.pop()
-}
-
-/// Says how a run failed before, if it did, now that it passes.
-fn earlier_failure_note(test: &str, before: &Run) -> Option<Section> {
-    let failure = before.in_brief();
-    let text = format!("this run passes now, but failed before ({failure}); to try other seeds:");
-    let note = Section::new(text).with_text_to_copy(format!("{MAKE} sim TEST={test}"));
-    before.is_reported().then_some(note)
-}
-
-/// Says when the run ended, whether it behaved like the previous run, and where the log is.
-fn final_summary(run: &Run, earlier: Option<u64>) -> Vec<Section> {
-    let mut notes = Vec::new();
-    if let (Some(after), RunVerdict::Pass) = (run.simulated.as_ref().and_then(after), run.verdict) {
-        notes.push(Section::new(format!("it passed after {after}")));
-    }
-    if let Some(hash) = run.hash() {
-        let same = match earlier {
-            None => String::new(),
-            Some(earlier) if earlier == hash => {
-                String::from(", as before: both runs behaved identically")
-            }
-            Some(earlier) => format!(
-                ", but {earlier:016x} before: the code, the settings or the earlier seeds have \
-                 changed; if not, CHECK=determinism shows where two runs differ"
-            ),
-        };
-        notes.push(Section::new(format!("hash {hash:016x}{same}")));
-    }
-    if let Some(followed) = run.simulated.as_ref().and_then(|it| it.followed.as_ref()) {
-        notes.push(Section::new(format!("the record: {followed}")));
-    }
-    notes.extend(log_note(run));
-    notes
-}
-
-/// Names the log of a run that has passed. The report of a failure names all its files.
-fn log_note(run: &Run) -> Option<Section> {
-    let folder = run.files.as_ref().filter(|_| run.verdict == RunVerdict::Pass)?;
-    Some(Section::new(format!("the log is in {}", short(&folder.join(LOG_FILE)).display())))
 }
 
 /// Returns a log, or only its last lines if it is long and not wanted whole.

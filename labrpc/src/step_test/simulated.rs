@@ -20,7 +20,7 @@ const ENDLESS_LOOP: Duration = Duration::from_secs(1);
 /// The folders of the workspace that students do not write.
 const KIT_FOLDERS: [&str; 4] = ["kit", "labgob", "labrpc", "tests"];
 
-/// The beginnings of the rows for a line that the failure needs, and for one at which it only showed.
+/// The labels for a line that the failure needs, and for one at which it has only shown.
 const CAUSE: &str = "cause:    ";
 const PLACE: &str = "at:       ";
 

@@ -31,8 +31,8 @@ pub fn explain(
     }
     if blocks.is_empty() {
         let none = language.choose(
-            "The guide lists no mistake for this failure. Start with the headline of its diagnosis.",
-            "指南里没有与这次失败对应的错误。请从诊断的标题读起。",
+            "The guide lists no mistake for this failure. Start with its diagnosis.",
+            "指南里没有与这次失败对应的错误。请从它的诊断读起。",
         );
         blocks.push(paragraph("", none));
     }

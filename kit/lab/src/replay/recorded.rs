@@ -1,6 +1,7 @@
 //! `lab replay` for a run on real threads: follows its record.
 
-use super::{debugger_commands, log_note, log_to_print, origin_lines, whole_report};
+use super::notes::{log_note, origin_lines, whole_report};
+use super::{debugger_commands, log_to_print};
 use crate::arguments::TestArguments;
 use crate::diagnose::Inquiry;
 use crate::exit::{CommandError, Exit};

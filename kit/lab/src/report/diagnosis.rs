@@ -9,7 +9,11 @@ mod tests;
 pub use draw::{command_line, draw_sections};
 pub use source::SourceLine;
 
+use crate::text::printable_up_to;
 use serde::{Deserialize, Serialize};
+
+/// Every screen has the harm, so it gets only about two rows.
+const MAX_HARM_CHARACTERS: usize = 170;
 
 /// Each list begins with its most important item. A small screen shows only the first ones.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -18,6 +22,8 @@ pub struct Diagnosis {
     pub is_warning: bool,
     /// The best-supported cause, or else what went wrong.
     pub headline: String,
+    /// What went wrong, if the headline is its cause.
+    pub harm: Option<String>,
     pub quotes: Vec<Quote>,
     /// Where the headline points to if no line is quoted, as `file:line:column`.
     pub origin: Option<String>,
@@ -86,7 +92,7 @@ impl Diagnosis {
     /// Makes a cause the headline. The earlier headline becomes its harm.
     pub fn lead_with(&mut self, cause: String) {
         let harm = std::mem::replace(&mut self.headline, cause);
-        self.remark(Label::Harm, harm);
+        self.harm = Some(printable_up_to(&harm, MAX_HARM_CHARACTERS).into_owned());
     }
 
     pub fn remark(&mut self, label: Label, text: impl Into<String>) {
@@ -99,6 +105,11 @@ impl Diagnosis {
         if self.quotes.iter().all(|quote| quote.line != line) {
             self.quotes.push(Quote { line, reason, text: text.into() });
         }
+    }
+
+    /// Whether the kit has observed that the failure needs a quoted line.
+    pub fn has_cause(&self) -> bool {
+        self.quotes.iter().any(|quote| quote.reason == Reason::Cause)
     }
 
     /// Whether a quoted line is a cause, or at least a guess.

@@ -46,7 +46,8 @@ pub fn diagnose(part: &str, number: usize, failure: &UnitFailure) -> Diagnosis {
     diagnosis
 }
 
-/// Adds a step test to the diagnosis of a run. Its message is short and exact, so it comes first.
+/// Adds a step test to the diagnosis of a run. Its message is short and exact, so only an observed
+/// cause matters more.
 pub fn add_to(diagnosis: &mut Diagnosis, step: &FailedStep) {
     let FailedStep { part, number, failure, later } = step;
     let StepMessage { situation, yours, expected, .. } = failure.message();
@@ -60,7 +61,8 @@ pub fn add_to(diagnosis: &mut Diagnosis, step: &FailedStep) {
     let brief = |(label, text): (Label, Option<String>)| {
         Some((label, printable_up_to(&text?, MAX_CHARACTERS).into_owned()))
     };
-    diagnosis.remarks.insert(0, remarks.into_iter().filter_map(brief).collect());
+    let position = if diagnosis.has_cause() { diagnosis.remarks.len() } else { 0 };
+    diagnosis.remarks.insert(position, remarks.into_iter().filter_map(brief).collect());
     if let Some(later) = later {
         let failed = fails(&later.part, later.number);
         let claim = later.failure.claim();

@@ -12,7 +12,6 @@ use crate::run::profile::is_appeal;
 use crate::run::reproduce::{command_to_reproduce, is_replayed};
 use crate::run::unit_tests::FailedStep;
 use crate::select::SelectedTest;
-use crate::text::counted;
 use course::{MAKE, RaceSearch, Run, edition};
 use explain::Kind;
 use explanation::Explanation;
@@ -116,6 +115,8 @@ impl<'f> Failure<'f> {
             line = format!("  {}", test.name);
         }
         let which = match &self.run.simulated {
+            // The seed alone does not repeat such a run.
+            Some(_) if self.run.needs_choices => String::from("shrunk, simulated"),
             Some(_) => format!("seed {}, simulated", self.run.seed),
             None => String::from("real threads"),
         };
@@ -136,12 +137,20 @@ impl<'f> Failure<'f> {
         {
             diagnosis.remark(Label::Note, say!("it failed during {step}", "失败发生在 {step}"));
         }
-        let tests = match self.also {
+        let text = match self.also {
             [] => return,
-            few if few.len() <= MAX_NAMED => few.join(", "),
-            many => counted(many.len(), "other test"),
+            few if few.len() <= MAX_NAMED => {
+                let tests = few.join(", ");
+                say!("the same failure in {tests}", "同样的失败还出现在 {tests}")
+            }
+            many => {
+                let count = many.len();
+                say!(
+                    "{count} other tests fail in the same way",
+                    "另有 {count} 个测试以同样的方式失败"
+                )
+            }
         };
-        let text = say!("the same kind of failure in: {tests}", "同类的失败还出现在：{tests}");
         diagnosis.remark(Label::Note, text);
     }
 
@@ -164,8 +173,11 @@ impl<'f> Failure<'f> {
             let is_replay = is_replayed(self.selected, run);
             diagnosis.again = Some(if is_replay { fitting(command, "replay") } else { command });
         }
-        let may_be_race = run.race == Some(RaceSearch::Unfinished) && !diagnosis.has_suspect();
-        diagnosis.next = match self.step {
+        // A bug that shows in the very first seed is seldom a race.
+        let is_common = run.seed_search.is_some_and(|search| search.found == Some(0));
+        let may_be_race =
+            run.race == Some(RaceSearch::Unfinished) && !diagnosis.has_suspect() && !is_common;
+        diagnosis.next = match self.step.filter(|_| !diagnosis.has_cause()) {
             Some(step) => Some(failed_step::command(step.number, &step.failure)),
             None if may_be_race && is_default && !run.needs_choices => Some(bare("shrink")),
             None if run.verdict.is_failure() => {

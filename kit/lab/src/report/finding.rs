@@ -42,6 +42,8 @@ fn sentence(detail: &Detail, language: Language) -> String {
         None => format!("{opening}{text}"),
         Some(place) if is_look_at(detail) => format!("{guess}: {place}  {text}"),
         Some(place) if is_change(detail) => format!("{text} ({guess}: {place})"),
+        // This sentence ends with its place.
+        Some(place) if detail.label.id == "label-timer" => format!("{text} {place}"),
         Some(place) => format!("{opening}{text} ({place})"),
     }
 }

@@ -71,7 +71,7 @@ fn list_steps(run: &Run, scenario: &Script) -> Section {
     if end - start < steps.len() {
         let _ = write!(heading, "; {} has all actions", scenario::FILE_NAME);
     }
-    let mut section = Section::new(heading + ":");
+    let mut section = Section::new(heading);
     for (step, number) in steps.iter().zip(1..).take(end).skip(start) {
         let remark = match number {
             _ if number > scenario.steps.len() => "   # ends every scenario; the failure came here",

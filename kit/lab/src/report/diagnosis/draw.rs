@@ -34,11 +34,14 @@ struct Shown {
 }
 
 impl Diagnosis {
-    /// Returns the text. Only the headline, the first quote and the commands may exceed the screen.
+    /// Returns the text. Even a screen that is too small gets the headline, the harm, the first
+    /// quote and the commands.
     pub fn draw(&self, colors: Colors, screen: Screen) -> String {
         let fits = |text: &str| screen.rows(text) <= screen.height;
         let compact = |shown| without_rows_of("|", &self.text(shown, colors, screen.width));
-        let mut shown = Shown { quotes: 1, ..Shown::default() };
+        // A race or a deadlock makes no sense with only one of its two lines.
+        let quotes = if self.has_cause() { 2 } else { 1 };
+        let mut shown = Shown { quotes, ..Shown::default() };
         // The lists take turns, so that a long one cannot push out the others.
         let remark = |shown: Shown| Shown { remarks: shown.remarks + 1, ..shown };
         let quote = |shown: Shown| Shown { quotes: shown.quotes + 1, ..shown };
@@ -52,7 +55,7 @@ impl Diagnosis {
             }
         }
         let spacious = self.text(shown, colors, screen.width);
-        if fits(&spacious) { spacious } else { without_rows_of("|", &spacious) }
+        if fits(&spacious) && !self.quotes.is_empty() { spacious } else { compact(shown) }
     }
 
     fn text(&self, shown: Shown, colors: Colors, width: usize) -> String {
@@ -76,7 +79,8 @@ impl Diagnosis {
         }
         let mut remarks = Vec::from_iter(self.remarks.iter().take(shown.remarks));
         sorted::sort_by_key(&mut remarks, |group| group.first().map(|(label, _)| *label));
-        for (label, text) in remarks.into_iter().flatten() {
+        let harm = self.harm.clone().map(|text| (Label::Harm, text));
+        for (label, text) in harm.iter().chain(remarks.into_iter().flatten()) {
             let room = room.saturating_sub(label.word().len() + ": ".len());
             let text = wrapped(&printable(text), room, ["", ""]).join("\n");
             group = group.element(Level::NOTE.with_name(label.word()).message(text));

@@ -1,6 +1,6 @@
 //! Reads a line of the learner's code, with the lines that a reader needs around it.
 
-use course::{root, student_crates};
+use course::{SortedSet, root, student_crates};
 use explain::Place;
 use serde::{Deserialize, Serialize};
 use std::fs;
@@ -64,14 +64,20 @@ fn is_learners(file: &str) -> bool {
     is_plain && own.is_some_and(|own| !own.starts_with("steps") && own != Path::new("steps.rs"))
 }
 
-/// Returns a file without the indentation that these lines share, which a narrow screen needs.
+/// Returns a file in which each block of these lines has lost its common indentation, which a
+/// narrow screen needs.
 pub(super) fn unindented(file: &str, numbers: &[usize]) -> Option<String> {
     let text = read(file)?;
-    let shown = text.lines().zip(1..).filter(|(_, number)| numbers.contains(number));
-    let shown = shown.filter(|(line, _)| !line.trim().is_empty());
-    let depth = shown.map(|(line, _)| indentation(line)).min()?;
-    let rest = |line: &str| line.get(depth.min(indentation(line))..).unwrap_or(line).to_owned();
-    Some(text.lines().map(|line| rest(line) + "\n").collect())
+    let mut lines: Vec<&str> = text.lines().collect();
+    let numbers = Vec::from_iter(SortedSet::from_iter(numbers.iter().copied()));
+    // The renderer also shows a single line between two others.
+    for block in numbers.chunk_by(|one, next| next - one <= 2) {
+        let block = lines.get_mut(block[0] - 1..block[block.len() - 1])?;
+        let code = block.iter().filter(|line| !line.trim().is_empty());
+        let depth = code.map(|line| indentation(line)).min().unwrap_or(0);
+        block.iter_mut().for_each(|line| *line = line.get(depth..).unwrap_or(line));
+    }
+    Some(lines.join("\n") + "\n")
 }
 
 fn read(file: &str) -> Option<String> {

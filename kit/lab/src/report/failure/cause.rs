@@ -14,7 +14,7 @@ use course::{CauseId, CauseKind, NoteId, RaceSearch, Run, Statement};
 use explain::{Finding, Kind};
 
 /// The message of a failure gets at most this many characters. The details contain all of it.
-const MAX_MESSAGE_CHARACTERS: usize = 220;
+const MAX_MESSAGE_CHARACTERS: usize = 300;
 
 /// Further rows of a section would hide those that matter, even on a large screen.
 const MAX_ROWS: usize = 10;
@@ -106,7 +106,7 @@ pub fn add_wrong_step(diagnosis: &mut Diagnosis, wrong: &Finding) {
         }
     }
     if section.heading.is_empty() && !section.rows.is_empty() {
-        section.heading = say!("the last sends on that channel:", "该通道上最后的发送：");
+        section.heading = say!("the last sends on the apply channel:", "应用通道上最后的发送：");
     }
     diagnosis.sections.extend((!section.heading.is_empty()).then_some(section));
 }
@@ -132,15 +132,13 @@ fn add_evidence(diagnosis: &mut Diagnosis, run: &Run, explanation: &Explanation)
     }
     let Some(scene) = &explanation.scene else { return };
     let is_of_service = CauseId::from_id(&cause.id).is_some_and(CauseId::is_of_service);
+    let is_told = |it: &&Finding| it.kind == Kind::Story || it.id == "panic-in-step";
     if let Some(progress) = findings.iter().find(|finding| finding.kind.is_about_progress()) {
         let stuck = progress.servers.first().filter(|_| progress.has_work_for_idle_threads());
         let stuck = stuck.filter(|server| scene.with_backlog.contains(server));
         diagnosis.sections.extend(stuck.and_then(|server| threads::asleep_on(server, run)));
         diagnosis.sections.extend(scene.servers.clone());
-    } else if findings.iter().all(|finding| finding.kind != Kind::Story)
-        && !is_of_service
-        && cause.kind != CauseKind::Hang
-    {
+    } else if !findings.iter().any(is_told) && !is_of_service && cause.kind != CauseKind::Hang {
         diagnosis.sections.extend(scene.deciding.clone());
     }
 }

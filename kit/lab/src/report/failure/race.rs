@@ -6,25 +6,24 @@ use course::{ActionKind, Race, Run, ThreadAction, VariableChange};
 
 pub fn add(diagnosis: &mut Diagnosis, race: &Race, run: &Run) {
     let Race { before, meanwhile, after, .. } = race;
-    let function = SourceLine::name_of(&after.place);
-    let (earlier, later) = (verb(before), verb(after));
+    let function = SourceLine::name_of(&before.place);
     let others = match meanwhile.first().map(|other| SourceLine::name_of(&other.place)) {
-        Some(other) if other == function => say!("another call of it", "它的另一次调用"),
+        Some(other) if other == function => say!("a second thread", "第二个线程"),
         Some(other) => other,
         None => say!("another thread", "另一个线程"),
     };
     diagnosis.lead_with(match before.kind {
         ActionKind::Spawn => say!(
-            "race: {others} ran before a thread that {function} had spawned {later}",
-            "竞态：{function} 启动的线程还没有{later}，{others} 就先运行了"
+            "race: {others} ran before the thread that {function} had spawned",
+            "竞争：{others} 抢在 {function} 启动的线程之前运行了"
         ),
         _ => say!(
-            "race: {others} ran after {function} {earlier}, and before it {later}",
-            "竞态：{function} {earlier}之后、{later}之前，{others} 运行了"
+            "race: {others} ran between two lines of {function}",
+            "竞争：{others} 在 {function} 的两行之间运行了"
         ),
     });
-    diagnosis.quote(&after.place, Reason::Cause, format!("2. {later}"));
-    diagnosis.quote(&before.place, Reason::Cause, format!("1. {earlier}"));
+    diagnosis.quote(&after.place, Reason::Cause, format!("2. {}", verb(after)));
+    diagnosis.quote(&before.place, Reason::Cause, format!("1. {}", verb(before)));
     if let Some(other) = meanwhile.first() {
         let action = describe(other);
         let mut section =

@@ -127,7 +127,7 @@ fn a_lock_that_is_taken_twice_shows_the_call_that_takes_it_again() {
         ..applier()
     };
     let text = on_screen(&failed(CauseKind::Hang, CauseId::Deadlock, vec![applier(), thread]));
-    assert!(text.contains("`on_request_vote` holds a lock, and calls `state`, which"), "{text}");
+    assert!(text.contains("`on_request_vote` calls `state`, which takes a lock"), "{text}");
     assert!(text.contains(&format!("--> {}:9\n", vote())), "{text}");
     assert!(text.contains("took the lock") && text.contains("with the lock held"), "{text}");
     assert!(!text.contains("lib.rs:436") && !text.contains("applier"), "{text}");
@@ -173,7 +173,7 @@ fn a_race_comes_before_a_wrong_transition_and_names_its_seed() {
     let mut run = failed(CauseKind::BrokenRule, CauseId::OneVotePerTerm, Vec::new());
     run.race = Some(RaceSearch::Found(Box::new(race)));
     let text = drawn(&explained(run, vec![wrong_step()], None), None);
-    let headline = "error: race: `run_applier` ran after `on_request_vote` released a lock";
+    let headline = "error: race: `run_applier` ran between two lines of `on_request_vote`";
     assert!(text.starts_with(headline), "{text}");
     assert_eq!(text.matches(" cause").count(), 2, "{text}");
     assert!(text.contains("seed 77 fails in the same way") && !text.contains("guess"), "{text}");

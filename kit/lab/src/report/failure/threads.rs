@@ -8,6 +8,8 @@ use course::{CauseId, CauseKind, NoteId, Run, ThreadRow};
 /// Shorter names are padded to this width, so that the descriptions line up.
 const NAME_WIDTH: usize = 18;
 
+const MAX_STUCK_THREADS: usize = 3;
+
 fn rows(run: &Run) -> impl Iterator<Item = &ThreadRow> {
     run.failed_at.iter().flat_map(|failed_at| &failed_at.waiting.rows)
 }
@@ -30,8 +32,8 @@ pub fn add_deadlock(diagnosis: &mut Diagnosis, run: &Run) -> bool {
     let caller = call_under_lock(first).map(SourceLine::name_of);
     diagnosis.headline = match (first.waits_for_itself && first.waits_for_lock, caller) {
         (true, Some(caller)) => say!(
-            "deadlock: {caller} holds a lock, and calls {functions}, which takes it again",
-            "死锁：{caller} 持有一把锁，又调用了会再次加这把锁的 {functions}"
+            "deadlock: {caller} calls {functions}, which takes a lock that the thread already holds",
+            "死锁：{caller} 调用了 {functions}，而后者去加一把该线程已经持有的锁"
         ),
         (true, None) => say!(
             "deadlock: {functions} takes a lock that its thread already holds",
@@ -71,6 +73,14 @@ pub fn add_suspects(diagnosis: &mut Diagnosis, run: &Run) {
     if !holders.is_empty() {
         let heading = say!("these threads keep others waiting:", "这些线程让别的线程一直等待：");
         diagnosis.sections.push(waits(heading, &holders));
+    }
+    // A test that cannot even end has met threads that never go on.
+    let is_stuck =
+        |row: &&ThreadRow| row.is_long_wait && !row.is_idle_applier && !row.servers.is_empty();
+    let stuck = Vec::from_iter(rows(run).filter(is_stuck).take(MAX_STUCK_THREADS));
+    if holders.is_empty() && cause.is(CauseId::TimeLimit) && !stuck.is_empty() {
+        let heading = say!("these threads have waited for long:", "这些线程已经等待了很久：");
+        diagnosis.sections.push(waits(heading, &stuck));
     }
     for note in &run.notes {
         let text = match note.id {
@@ -125,7 +135,8 @@ fn quote_wait(diagnosis: &mut Diagnosis, row: &ThreadRow, reason: Reason) {
     diagnosis.quote(place, reason, text);
 }
 
-/// Returns the line in the function that has taken a lock, if the thread waits in a call there.
+/// If a thread waits in another function than the one that took its lock, returns the call that
+/// leads there. The holder may also have called a closure, which then has that call.
 fn call_under_lock(row: &ThreadRow) -> Option<&str> {
     let holder = SourceLine::at(row.held_locks.first()?)?;
     let is_in_holder = |place: &&String| {
@@ -135,7 +146,7 @@ fn call_under_lock(row: &ThreadRow) -> Option<&str> {
     if row.place.iter().any(|place| is_in_holder(&place)) {
         return None;
     }
-    row.callers.iter().find(is_in_holder).map(String::as_str)
+    row.callers.iter().find(is_in_holder).or(row.callers.first()).map(String::as_str)
 }
 
 fn quote_locks(diagnosis: &mut Diagnosis, row: &ThreadRow, reason: Reason) {
@@ -162,14 +173,18 @@ pub fn in_full(run: &Run) -> Option<Section> {
     (!waiting.is_empty()).then(|| section.with_lines(&waiting.remarks))
 }
 
-/// Says what some threads do. It names them by their functions, because the name of an unnamed
-/// thread is the line that has spawned it, which would look like a line to open.
+/// Says what some threads do. The name of an unnamed thread is the line that has spawned it, which
+/// would look like a line to open, so the function comes first.
 fn waits(heading: String, rows: &[&ThreadRow]) -> Section {
     let mut section = Section::new(heading);
     for row in rows {
         let function = waiting_line(row).map_or(row.name.clone(), SourceLine::name_of);
         let place = format!(", in {}", row.place.as_deref().unwrap_or_default());
-        section.add("", format!("{function} {}", row.doing.trim_end_matches(&place)));
+        let mut text = format!("{function} {}", row.doing.trim_end_matches(&place));
+        if !row.servers.is_empty() && !row.name.contains(".rs:") {
+            text += &format!(" ({})", row.name);
+        }
+        section.add("", text);
     }
     section
 }

@@ -73,7 +73,7 @@ impl UnitFailure {
         name.trim_start_matches(|it: char| it.is_ascii_digit() || it == '_').replace('_', " ")
     }
 
-    /// Whether the test has described the failure. A panic, as of an invariant, may be due to any step.
+    /// Whether the test has described the failure. A panic may be due to any step.
     pub fn is_explained(&self) -> bool {
         let has_labels = self.output.lines().any(|line| split_label(line).is_some());
         has_labels && !self.output.contains(CAUGHT_PANIC)
@@ -117,8 +117,8 @@ mod tests {
     #[test]
     fn a_message_is_read_up_to_its_last_label() {
         let message = read(
-            "steps.rs:1:2:\nS0 locks.\ncause:    a.rs:57: calls `state`: twice\nyours:    [1,\n 2]\n\
-             expected: []\nharm:     It hangs.\nthreads",
+            "steps.rs:1:2:\nS0 locks.\ncause:    a.rs:57: calls `state`: twice\n\
+             yours:    [1,\n 2]\nexpected: []\nharm:     It hangs.\nthreads",
         );
         let expected = StepMessage {
             place: Some("steps.rs:1:2".into()),
