@@ -9,6 +9,7 @@ use crate::report::diagnosis::Section;
 use crate::report::{finding, steps};
 use crate::run::profile::is_appeal;
 use crate::run::reproduce::{command_to_reproduce, command_to_shrink, command_to_simulate};
+use crate::run::unit_tests::FailedStep;
 use crate::text::{after, counted, short, typed};
 use course::{LabKind, MAKE, Part, RaceSearch, RunRecord, Statement, seed_with_version};
 use explain::{Finding, Kind};
@@ -47,6 +48,11 @@ pub fn of(failure: &Failure, explanation: &Explanation) -> Vec<Section> {
     // The message of the failure already names its suspects.
     for finding in explanation.findings.iter().filter(|finding| finding.kind != Kind::Suspect) {
         details.push(finding::section(finding, language_of_user()));
+    }
+    let steps = failure.step.into_iter().flat_map(|step| [Some(step), step.later.as_deref()]);
+    for FailedStep { failure, .. } in steps.flatten() {
+        let heading = format!("the unit test {} fails too:", failure.test);
+        details.push(Section::new(heading).with_lines(failure.output.lines()));
     }
     details.extend(run.lateness.map(|lateness| Section::new(lateness.to_string())));
     details.extend(own_protocol::note(&run.failure_cause()).map(Section::new));

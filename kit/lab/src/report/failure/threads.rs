@@ -174,15 +174,15 @@ pub fn in_full(run: &Run) -> Option<Section> {
 }
 
 /// Says what some threads do. The name of an unnamed thread is the line that has spawned it, which
-/// would look like a line to open, so the function comes first.
+/// would look like a line to open, so such a thread has only its function.
 fn waits(heading: String, rows: &[&ThreadRow]) -> Section {
     let mut section = Section::new(heading);
     for row in rows {
         let function = waiting_line(row).map_or(row.name.clone(), SourceLine::name_of);
         let place = format!(", in {}", row.place.as_deref().unwrap_or_default());
         let mut text = format!("{function} {}", row.doing.trim_end_matches(&place));
-        if !row.servers.is_empty() && !row.name.contains(".rs:") {
-            text += &format!(" ({})", row.name);
+        if !row.is_in_cycle && !row.name.contains(".rs:") {
+            text = format!("{}: {text}", row.name);
         }
         section.add("", text);
     }
