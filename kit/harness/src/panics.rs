@@ -21,11 +21,11 @@ pub(crate) struct Frame {
 }
 
 /// Returns the failure with the student's line as its place, and the student's frames below its
-/// message. They replace the backtrace, unless `RUST_BACKTRACE` is `full`. Other failures than
-/// panics are returned unchanged.
+/// message. They replace the backtrace, unless `RUST_BACKTRACE` is `full`. An endless loop
+/// may have been stopped in a helper, so it gets them too. Other failures are returned unchanged.
 pub(crate) fn explained(failure: &Failure) -> Failure {
     let mut failure = failure.clone();
-    if failure.kind != FailureKind::Panic {
+    if !matches!(failure.kind, FailureKind::Panic | FailureKind::Stuck) {
         return failure;
     }
     if is_about_own_logger(&failure.message) {
