@@ -14,13 +14,14 @@ use crate::progress::Progress;
 use crate::report::failure::own_protocol;
 use crate::report::terminal;
 use crate::run::artifacts::OUTCOME_FILE;
+use crate::run::origin::Origin;
 use crate::run::unit_tests::UnitFailure;
 use crate::select::{SelectedTest, part_named, parts_of, select};
 use crate::sources::save_times;
 use crate::steps::{check_number, is_reached, with_tasks};
 use crate::tasks::{Task, open};
 use crate::text::{printable, wrapped};
-use course::{Cause, CauseKind, Course, Hint, MAKE, Part, Run, RunVerdict, Test, root};
+use course::{Cause, CauseKind, Course, Hint, MAKE, Part, Run, RunVerdict, Test, edition, root};
 use explain::Language;
 use std::slice::from_ref;
 use textwrap::core::display_width;
@@ -210,9 +211,13 @@ fn reading_rows(sections: &[String], language: Language) -> String {
 fn last_failure(test: &str, progress: &Progress) -> Option<KeptRun> {
     let outcome = kept_runs::newest(test, OUTCOME_FILE);
     let kept = outcome.and_then(|path| KeptRun::in_folder(path.parent()?));
-    // The progress contains neither replays nor the runs of a second look.
+    // The progress contains neither replays nor the runs of a second look, and may be older.
     let is_latest = kept_runs::latest_test_and_run().is_some_and(|(latest, _)| latest == test);
-    if progress.of(test).is_none() || is_latest && progress.failure_of(test).is_none() {
+    let folder = kept.as_ref().and_then(|kept| kept.run.files.as_deref());
+    let origin = folder.and_then(|folder| Origin::read(&edition().course, folder));
+    let is_failure = kept.as_ref().is_some_and(|kept| kept.run.verdict.is_failure());
+    let is_current = is_latest && is_failure && origin.is_some_and(|it| it.has_same_code);
+    if progress.of(test).is_none() || is_current {
         return kept.filter(|kept| kept.run.verdict.is_failure());
     }
     let cause = progress.failure_of(test)?;

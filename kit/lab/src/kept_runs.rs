@@ -1,6 +1,7 @@
 //! Finds the files that the runner keeps, for the commands that show them.
 
 use crate::exit::CommandError;
+use crate::language::say;
 use crate::run::artifacts::Artifacts;
 use crate::run::artifacts::RunId;
 use crate::run::cargo::Cargo;
@@ -49,11 +50,11 @@ pub fn latest_test_and_run() -> Option<(String, String)> {
 pub fn latest() -> Result<PathBuf, CommandError> {
     let latest = Artifacts::latest_in(&folder()?);
     if let Some(FailedStep { part, number, .. }) = advised_step() {
-        let hint = format!("{MAKE} hint shows its hints");
-        let step = format!("a unit test of {part}, step {number}");
-        return Err(
-            format!("the last diagnosis is about {step}, which keeps no run; {hint}").into()
-        );
+        return Err(CommandError::from(say!(
+            "the last diagnosis is about a unit test of {part}, step {number}, which keeps no run. \
+             Try {MAKE} hint",
+            "最近一份诊断针对的是 {part} 第 {number} 步的单元测试，它没有保留运行。请试试 {MAKE} hint"
+        )));
     }
     let nothing = course::translated(&format!(
         "there is no failure to show: run tests first, as in {MAKE} sim-2A"

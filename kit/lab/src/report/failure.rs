@@ -89,7 +89,8 @@ impl<'f> Failure<'f> {
     /// Returns the diagnosis for a grade. It lacks the seed, the files and the commands, which
     /// belong to the grader's machine, and the events, which list a test's steps.
     pub fn report_for_grade(&self) -> String {
-        let mut explanation = Explanation { scene: None, ..Explanation::of(self.run) };
+        let mut explanation =
+            Explanation { scene: None, is_for_grade: true, ..Explanation::of(self.run) };
         // These rows would retell the steps of a scenario, which are as secret as its seed.
         if self.selected.part.is_hunt() || self.selected.test.scenario.is_some() {
             let findings = explanation.findings.iter_mut();
@@ -106,27 +107,21 @@ impl<'f> Failure<'f> {
     }
 
     /// Returns the line `FAIL  rejoin_2b  Test (2B): ...`, with the seed or `real threads` at its
-    /// end. It leaves out the title if that would need a second row.
+    /// end. It leaves out the title if that would take their room.
     pub fn heading(&self, colors: Colors, width: usize) -> String {
         let SelectedTest { part, test } = self.selected;
-        let word = self.run.word();
-        let mut line = format!("  {}  {}", test.name, part.full_title(test));
-        if word.len() + line.chars().count() > width {
-            line = format!("  {}", test.name);
-        }
         let which = match &self.run.simulated {
             // The seed alone does not repeat such a run.
-            Some(_) if self.run.needs_choices => String::from("shrunk, simulated"),
-            Some(_) => format!("seed {}, simulated", self.run.seed),
-            None => String::from("real threads"),
+            Some(_) if self.run.needs_choices => String::from("  shrunk, simulated"),
+            Some(_) => format!("  seed {}, simulated", self.run.seed),
+            None => String::from("  real threads"),
         };
-        let used = word.len() + line.chars().count() + which.len();
-        // If there is no room for the seed here, it is only in the command that repeats the run.
-        let which = match width.min(MAX_HEADING_WIDTH).checked_sub(used) {
-            Some(space @ 2..) => format!("{:space$}{which}", ""),
-            _ => String::new(),
-        };
-        format!("{}{line}{which}\n", colors.word(self.run))
+        let room = width.min(MAX_HEADING_WIDTH).saturating_sub(self.run.word().len() + which.len());
+        let mut line = format!("  {}  {}", test.name, part.full_title(test));
+        if line.chars().count() > room {
+            line = format!("  {}", test.name);
+        }
+        format!("{}{line:room$}{which}\n", colors.word(self.run))
     }
 
     fn add_context(&self, diagnosis: &mut Diagnosis) {

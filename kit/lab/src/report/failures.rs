@@ -3,6 +3,7 @@
 
 use crate::language::say;
 use crate::report::color::Colors;
+use crate::report::diagnosis::command_line;
 use crate::report::failure::Failure;
 use crate::report::one_run::observation;
 use crate::report::screen::Screen;
@@ -53,7 +54,8 @@ pub fn others(tests: &[TestResults], colors: Colors, screen: Screen) -> String {
             let failure = Failure { selected, run, also: &other_tests(kind), step: None };
             let mut diagnosis = failure.report(screen.width).diagnosis;
             // Commands without arguments will take the first failure.
-            diagnosis.again = diagnosis.again.map(|_| command_to_reproduce(selected, run));
+            let again = diagnosis.again.map(|_| command_to_reproduce(selected, run));
+            diagnosis.again = again.filter(|it| screen.rows(&command_line("", it)) == 1);
             diagnosis.next = None;
             text += &failure.screen(&diagnosis, colors, Screen { height: BRIEF_ROWS, ..screen });
         } else {

@@ -25,7 +25,7 @@ pub fn section(finding: &Finding, language: Language) -> Section {
 }
 
 /// Returns a detail with the words that let it stand without its label.
-fn sentence(detail: &Detail, language: Language) -> String {
+pub fn sentence(detail: &Detail, language: Language) -> String {
     let opening = match detail.label.id {
         "label-handling" => language.choose("it handled ", "它处理了 "),
         "label-longest" => language.choose("the longest wait was ", "最长的等待是 "),

@@ -9,7 +9,7 @@ use crate::report::diagnosis::{Diagnosis, Label, Reason, Section};
 use crate::report::failed_step;
 use crate::report::finding::{self, is_change, is_look_at};
 use crate::run::unit_tests::FailedStep;
-use crate::text::{is_backtrace_line, printable_up_to, with_short_numbers};
+use crate::text::{is_backtrace_line, printable_up_to};
 use course::{CauseId, CauseKind, NoteId, RaceSearch, Run, Statement};
 use explain::{Finding, Kind};
 
@@ -25,7 +25,7 @@ pub fn diagnose(explanation: &Explanation, step: Option<&FailedStep>) -> Diagnos
     let statement = Statement::of(run);
     let observed = statement.as_ref().map_or(run.in_brief(), |said| said.observed.clone());
     // The message of a panic is the learner's own text.
-    let observed = if cause.is_panic() { observed } else { with_short_numbers(&observed) };
+    let observed = if cause.is_panic() { observed } else { explanation.brief(&observed) };
     let mut diagnosis = Diagnosis::new(printable_up_to(&observed, MAX_MESSAGE_CHARACTERS));
     diagnosis.is_warning = !run.verdict.is_failure();
     if run.open_task().is_some() {
@@ -91,9 +91,9 @@ pub fn add_wrong_step(diagnosis: &mut Diagnosis, wrong: &Finding) {
     let handled = handled.filter(|detail| detail.text.id != "no-message");
     let changes = wrong.details.iter().filter(|detail| is_change(detail));
     let changes = Vec::from_iter(changes.map(|change| change.text.text(language))).join(", ");
-    let heading = match handled.map(|detail| detail.text.text(language)) {
-        Some(message) if changes.is_empty() => say!("it handled {message}", "它处理了 {message}"),
-        Some(message) => say!("it handled {message}; {changes}", "它处理了 {message}；{changes}"),
+    let heading = match handled.map(|detail| finding::sentence(detail, language)) {
+        Some(handled) if changes.is_empty() => handled,
+        Some(handled) => say!("{handled}; {changes}", "{handled}；{changes}"),
         None => changes,
     };
     let mut section = Section::new(heading);
@@ -119,17 +119,18 @@ fn add_evidence(diagnosis: &mut Diagnosis, run: &Run, explanation: &Explanation)
     let is_news = |it: &&Finding| !matches!(it.kind, Kind::Suspect | Kind::Note);
     let findings = Vec::from_iter(explanation.findings.iter().filter(is_news));
     // A story has the operations of the test's own evidence, too.
-    if explanation.first(Kind::Story).is_none() {
-        diagnosis.sections.extend(rest_of_message(run));
-    }
+    let mut message = rest_of_message(run).filter(|_| explanation.first(Kind::Story).is_none());
+    // The message of a panic may be of any length, so it follows the transition that panicked.
+    diagnosis.sections.extend(message.take_if(|_| !cause.is_panic()));
     for finding in &findings {
         let mut section = finding::section(finding, language_of_user());
-        section.heading = with_short_numbers(&section.heading);
+        section.heading = explanation.brief(&section.heading);
         for row in &mut section.rows {
-            row.text = with_short_numbers(&row.text);
+            row.text = explanation.brief(&row.text);
         }
         diagnosis.sections.push(section);
     }
+    diagnosis.sections.extend(message);
     let Some(scene) = &explanation.scene else { return };
     let is_of_service = CauseId::from_id(&cause.id).is_some_and(CauseId::is_of_service);
     let is_told = |it: &&Finding| it.kind == Kind::Story || it.id == "panic-in-step";
@@ -204,7 +205,11 @@ fn add_doubts(diagnosis: &mut Diagnosis, run: &Run, explanation: &Explanation, h
     for note in &run.notes {
         // Costs do not explain why a service is wrong or stuck. The summary names missing facts.
         let is_on_costs = matches!(note.id, NoteId::Other | NoteId::HighCpu);
-        if note.id != NoteId::MissingFacts && (is_slow || !is_on_costs || !is_of_service) {
+        let is_repeated = note.id == NoteId::OddThread && cause.is(CauseId::EndlessLoop);
+        if note.id != NoteId::MissingFacts
+            && !is_repeated
+            && (is_slow || !is_on_costs || !is_of_service)
+        {
             diagnosis.remark(Label::Note, note.to_string());
         }
     }

@@ -4,6 +4,7 @@
 use super::scene::{self, Scene};
 use crate::findings::{KeptRun, is_long};
 use crate::run::interrupt::was_interrupted;
+use crate::text::with_short_numbers;
 use course::Run;
 use explain::{Finding, Kind};
 use std::sync::mpsc::{RecvTimeoutError, channel};
@@ -20,7 +21,10 @@ pub struct Explanation {
     pub findings: Vec<Finding>,
     /// `None` without events.
     pub scene: Option<Scene>,
+    /// Whether Ctrl-C has skipped a part of the search for the cause.
     pub is_interrupted: bool,
+    /// A grade keeps long numbers whole, so that the grader can find and hide a seed.
+    pub is_for_grade: bool,
 }
 
 impl Explanation {
@@ -38,8 +42,12 @@ impl Explanation {
                 Err(_) => break,
             }
         }
-        let without_files = Explanation::read(Run { files: None, ..run.clone() });
-        Explanation { is_interrupted: was_interrupted(), ..without_files }
+        Explanation::read(Run { files: None, ..run.clone() })
+    }
+
+    /// Returns a text of the kit with short numbers, unless it is for a grade.
+    pub fn brief(&self, text: &str) -> String {
+        if self.is_for_grade { text.to_owned() } else { with_short_numbers(text) }
     }
 
     pub fn first(&self, kind: Kind) -> Option<&Finding> {
@@ -51,6 +59,12 @@ impl Explanation {
         let findings = explain::explain(&kept.evidence());
         let kept = kept.with_last_states();
         let scene = scene::describe(&kept, &findings);
-        Explanation { run: kept.run, findings, scene, is_interrupted: false }
+        Explanation {
+            run: kept.run,
+            findings,
+            scene,
+            is_interrupted: was_interrupted(),
+            is_for_grade: false,
+        }
     }
 }

@@ -28,6 +28,7 @@ fn applier() -> ThreadRow {
 fn failed(kind: CauseKind, id: CauseId, rows: Vec<ThreadRow>) -> Run {
     let failed_at = FailedAt {
         servers: "  S0       leads term 4\n".repeat(500),
+        threads: rows.iter().map(|row| format!("{} {}\n", row.name, row.doing)).collect(),
         waiting: WaitingThreads { rows, remarks: Vec::new() },
         thread: String::from("test"),
         your_line: Some(line_with("kvraft/src/clerk.rs", "self.ask(")),
@@ -53,7 +54,7 @@ fn on_screen(run: &Run) -> String {
 }
 
 fn explained(run: Run, findings: Vec<Finding>, scene: Option<Scene>) -> Explanation {
-    Explanation { run, findings, scene, is_interrupted: false }
+    Explanation { run, findings, scene, is_interrupted: false, is_for_grade: false }
 }
 
 fn drawn(explanation: &Explanation, step: Option<&FailedStep>) -> String {
@@ -228,6 +229,14 @@ fn only_an_invariant_on_messages_points_to_the_page_on_other_protocols() {
         let for_staff = with_failure(&run, |failure| failure.report_for_grade());
         assert_eq!(for_staff.matches(page).count(), usize::from(has_note), "{id:?}");
     }
+}
+
+#[test]
+fn a_grade_keeps_a_seed_whole_so_that_the_grader_can_hide_it() {
+    let mut run = failed(CauseKind::Check, CauseId::NoLeader, Vec::new());
+    run.what = Some(String::from("it overflows (seed 918273645546372819)"));
+    let text = with_failure(&run, |failure| failure.report_for_grade());
+    assert!(text.contains("(seed 918273645546372819)"), "{text}");
 }
 
 #[test]

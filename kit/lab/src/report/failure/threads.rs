@@ -5,9 +5,6 @@ use crate::language::say;
 use crate::report::diagnosis::{Diagnosis, Reason, Section, SourceLine};
 use course::{CauseId, CauseKind, NoteId, Run, ThreadRow};
 
-/// Shorter names are padded to this width, so that the descriptions line up.
-const NAME_WIDTH: usize = 18;
-
 const MAX_STUCK_THREADS: usize = 3;
 
 fn rows(run: &Run) -> impl Iterator<Item = &ThreadRow> {
@@ -32,7 +29,7 @@ pub fn add_deadlock(diagnosis: &mut Diagnosis, run: &Run) -> bool {
     let caller = call_under_lock(first).map(SourceLine::name_of);
     diagnosis.headline = match (first.waits_for_itself && first.waits_for_lock, caller) {
         (true, Some(caller)) => say!(
-            "deadlock: {caller} calls {functions}, which takes a lock that the thread already holds",
+            "deadlock: {caller} calls {functions}, which takes a lock that its thread holds",
             "死锁：{caller} 调用了 {functions}，而后者去加一把该线程已经持有的锁"
         ),
         (true, None) => say!(
@@ -80,7 +77,15 @@ pub fn add_suspects(diagnosis: &mut Diagnosis, run: &Run) {
     let stuck = Vec::from_iter(rows(run).filter(is_stuck).take(MAX_STUCK_THREADS));
     if holders.is_empty() && cause.is(CauseId::TimeLimit) && !stuck.is_empty() {
         let heading = say!("these threads have waited for long:", "这些线程已经等待了很久：");
-        diagnosis.sections.push(waits(heading, &stuck));
+        let mut section = waits(heading, &stuck);
+        for (row, thread) in section.rows.iter_mut().zip(&stuck) {
+            row.margin = if thread.name.contains(".rs:") {
+                String::new()
+            } else {
+                format!("{}: ", thread.name)
+            };
+        }
+        diagnosis.sections.push(section);
     }
     for note in &run.notes {
         let text = match note.id {
@@ -157,34 +162,22 @@ fn quote_locks(diagnosis: &mut Diagnosis, row: &ThreadRow, reason: Reason) {
 
 /// Returns all waiting threads, for the details of a report.
 pub fn in_full(run: &Run) -> Option<Section> {
-    let waiting = &run.failed_at.as_ref()?.waiting;
+    let table = &run.failed_at.as_ref()?.threads;
     let heading = say!(
         "these threads were waiting, which may be normal:",
         "这些线程在等待，这可能是正常的："
     );
-    let mut section = Section::new(heading);
-    for ThreadRow { name, doing, waited, details, .. } in &waiting.rows {
-        let waited = waited.as_ref().map(|time| format!(", for {time}")).unwrap_or_default();
-        section.add("", format!("{name:<NAME_WIDTH$} {doing}{waited}"));
-        for detail in details {
-            section.add("  ", detail);
-        }
-    }
-    (!waiting.is_empty()).then(|| section.with_lines(&waiting.remarks))
+    (!table.trim().is_empty()).then(|| Section::new(heading).with_lines(table.lines()))
 }
 
-/// Says what some threads do. The name of an unnamed thread is the line that has spawned it, which
-/// would look like a line to open, so such a thread has only its function.
+/// Says what some threads do. It names them by their functions, because the name of an unnamed
+/// thread is the line that has spawned it, which would look like a line to open.
 fn waits(heading: String, rows: &[&ThreadRow]) -> Section {
     let mut section = Section::new(heading);
     for row in rows {
         let function = waiting_line(row).map_or(row.name.clone(), SourceLine::name_of);
         let place = format!(", in {}", row.place.as_deref().unwrap_or_default());
-        let mut text = format!("{function} {}", row.doing.trim_end_matches(&place));
-        if !row.is_in_cycle && !row.name.contains(".rs:") {
-            text = format!("{}: {text}", row.name);
-        }
-        section.add("", text);
+        section.add("", format!("{function} {}", row.doing.trim_end_matches(&place)));
     }
     section
 }
