@@ -79,8 +79,8 @@ impl<V: Clone + Ord + Display> Commands<V> {
             return Ok(());
         };
         let what = format!(
-            "S{server}, leader of term {term}, put two commands at index {index}: {earlier} \
-             and {value}"
+            "S{server}, leader of term {term}, returned index {index} for two commands: \
+             {earlier} and {value}"
         );
         Err(broken(Rule::LeaderAppendOnly, index, what))
     }

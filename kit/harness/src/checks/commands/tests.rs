@@ -123,7 +123,7 @@ fn a_leader_that_puts_two_commands_in_one_place_is_told() {
     log.place(1, 1, 5, 8).unwrap();
     let violation = log.place(0, 1, 4, 8).unwrap_err();
     assert_eq!(violation.rule, Some(Rule::LeaderAppendOnly));
-    assert_eq!(violation.what, "S0, leader of term 4, put two commands at index 1: 7 and 8");
+    assert_eq!(violation.what, "S0, leader of term 4, returned index 1 for two commands: 7 and 8");
 }
 
 #[test]
