@@ -188,14 +188,19 @@ impl GradingFolder {
         let mut make = Command::new("make");
         make.args(["appeal", "STUDENT=wrong"]).current_dir(root());
         let said = run_and_echo(make.arg(format!("OUT={}", self.path.join(out).display())))?;
-        let expected =
-            ["many_elections_2a failed with seed 700", "\n  changed  role", "failed as it did"];
+        let expected = [
+            "many_elections_2a failed with seed 700",
+            "guess, in `lead_if_elected`",
+            "failed as it did",
+        ];
         expected.iter().try_for_each(|text| require_text("the appeal", &said, text))
     }
 
     /// A grade has the compiler's message or the wrong step, and nothing of this machine.
     fn check_explanations(&self, out: &str) -> Result<(), Problem> {
-        for (name, expected) in [("broken", "granted < \"half\""), ("wrong", "\n  changed  role")] {
+        for (name, expected) in
+            [("broken", "granted < \"half\""), ("wrong", "guess, in `lead_if_elected`")]
+        {
             let file = format!("{out}/{name}/grade.md");
             let page = self.read(&file)?;
             require_text(&file, &page, expected)?;

@@ -44,7 +44,8 @@ pub fn diagnose(explanation: &Explanation, step: Option<&FailedStep>) -> Diagnos
     }
     if let Some(step) = step {
         failed_step::add_to(&mut diagnosis, step);
-    } else if let Some(expected) = statement.as_ref().and_then(|said| said.expected.as_ref()) {
+    }
+    if let Some(expected) = statement.as_ref().and_then(|said| said.expected.as_ref()) {
         diagnosis.remark(Label::Expected, expected);
     }
     if let Some(earlier) = statement.and_then(|said| said.earlier) {
@@ -177,8 +178,9 @@ pub fn rest_of_message(run: &Run) -> Option<Section> {
     };
     lines.retain(|line| !line.trim().is_empty());
     let (first, others) = lines.split_first()?;
-    // An indented line is a row of a table, and not its heading.
-    Some(match first.starts_with(' ') {
+    // An indented line is a row of a table, and so is the first of a thread's frames.
+    let has_frames = matches!(run.failure_cause().kind, CauseKind::Panic | CauseKind::Hang);
+    Some(match first.starts_with(' ') || has_frames && run.failed_at.is_some() {
         true => Section::new(say!("the test reports:", "测试报告：")).with_lines(&lines),
         false => Section::new(*first).with_lines(others),
     })

@@ -192,6 +192,7 @@ fn a_step_test_adds_its_message_and_a_warning_that_it_may_be_innocent() {
     let expected = "= step: a unit test of 2A, step 6 fails too; the cause may be outside that \
                     step. S0 votes. = yours: true = expected: false";
     assert!(words.ends_with(expected), "{text}");
+    assert!(words.contains("= expected: the connected servers elect one leader = step"), "{text}");
 }
 
 #[test]
