@@ -70,7 +70,7 @@ fn a_double_lock_names_the_call_that_locks_again() {
     );
     let again = row("again", "this calls `state`, which takes the lock again");
     let took = row("took", "the lock is taken here, and is still held");
-    let start = format!("{situation}{}{took}yours:  ", again.trim_end());
+    let start = format!("{situation}\ncause:{again}cause:{took}yours:  ");
     assert!(message.starts_with(&start), "{message}");
 }
 

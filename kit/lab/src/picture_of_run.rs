@@ -83,28 +83,25 @@ fn complete_film(
         let harmed = if film::can_play_on(origin, run) { played_on.as_ref() } else { Some(run) };
         picture.commentary.lesson = lesson::of(run, harmed, picture);
     }
-    let wrong_read = picture.commentary.lesson.as_ref().and_then(|_| picture.wrong_read());
-    let answers = match wrong_read {
-        Some(sentence) => Some(Section::new(sentence)),
-        None => wrong_answers(played_on.as_ref().unwrap_or(run)),
-    };
-    eprint!("{}", summary_of_film(picture, origin, run, answers));
+    eprint!("{}", summary_of_film(picture, origin, run, played_on.as_ref().unwrap_or(run)));
     Ok(())
 }
 
-/// Says how a film ends, because the terminal may have no browser.
-fn summary_of_film(
-    picture: &Picture,
-    origin: &Origin,
-    run: &Run,
-    answers: Option<Section>,
-) -> String {
+/// Says how a film ends, because the terminal may have no browser. `last` is the run that it shows.
+fn summary_of_film(picture: &Picture, origin: &Origin, run: &Run, last: &Run) -> String {
     let mut text = format!("{}  {}, seed {}\n", run.word(), origin.test.name, run.seed);
     let commentary = &picture.commentary;
     let screen = Screen::new(80, None);
     if let Some(what) = &commentary.what {
         let mut diagnosis = Diagnosis::new(what);
-        diagnosis.sections.extend(answers);
+        match commentary.lesson.as_ref().and_then(|_| picture.wrong_read()) {
+            Some(sentence) => diagnosis.remark(Label::Harm, sentence),
+            // The checker's lines have the values that the clients got.
+            None if last.failure_cause().is(CauseId::Linearizable) => {
+                diagnosis.sections.extend(rest_of_message(last));
+            }
+            None => {}
+        }
         if let Some(harm) = &commentary.harm {
             diagnosis.remark(Label::Harm, &harm.what);
         }
@@ -116,11 +113,6 @@ fn summary_of_film(
         "Open this page in a browser, and press Play:\n",
         "在浏览器里打开这个页面，然后按 Play：\n"
     )
-}
-
-/// Returns the checker's lines with the values that the clients got, if they are not linearizable.
-fn wrong_answers(run: &Run) -> Option<Section> {
-    rest_of_message(run).filter(|_| run.failure_cause().is(CauseId::Linearizable))
 }
 
 /// Replaces the events of a failed scenario with those of its film, if the film shows a harm.

@@ -13,6 +13,7 @@ use crate::report::diagnosis::{Section, draw_sections};
 use crate::report::failure::Failure;
 use crate::run::artifacts::{CHOICES_FILE, RunFiles, RunId};
 use crate::run::profile::Profile;
+use crate::run::reproduce::command_to_reproduce;
 use crate::run::runner::Runner;
 use crate::run::simulate::LoggedRun;
 use crate::select::{SelectedTest, select};
@@ -186,6 +187,8 @@ impl ShrinkSearch<'_> {
         }
         notes.extend(passing_run_line(shrunk).map(Section::new));
         notes.extend(on_race.map(Section::new));
+        let again = command_to_reproduce(selected, smaller);
+        notes.push(Section::new("this repeats the smaller run:").with_text_to_copy(again));
         let step = Inquiry { session, built, selected }.failed_step();
         let failure = Failure { step: step.as_ref(), ..Failure::new(selected, smaller) };
         let screen = session.screen();
