@@ -105,7 +105,8 @@ fn a_failed_assertion_keeps_its_message_and_gets_the_wrong_step() {
     let stored = read_all().expect("the stored reports can be read");
     for name in ["broken-rule", "own-assertion"] {
         let report = stored.iter().find(|report| report.name == name).expect("a stored report");
-        for row in ["panicked at raft/src/invariants.rs", "= it handled", "^ guess"] {
+        // The headline is the wrong transition. A full screen omits the message that was handled.
+        for row in ["panicked at raft/src/invariants.rs", "\nerror: S", " s: it ", "^ guess"] {
             assert!(report.output.contains(row), "{name} lacks {row}");
         }
     }
