@@ -27,7 +27,7 @@ pub struct StepMessage {
     pub situation: Vec<String>,
     /// The learner's lines that the failure needs, and what has happened at each.
     pub causes: Vec<(String, String)>,
-    /// The same for the lines at which it has only shown.
+    /// The lines at which the failure only became visible, and what has happened at each.
     pub lines: Vec<(String, String)>,
     pub yours: Option<String>,
     pub expected: Option<String>,
