@@ -189,9 +189,19 @@ fn as_in_terminal(line: &str, columns: u16) -> String {
 }
 
 fn first_difference(stored: &str, printed: &str) -> Option<String> {
-    let same = stored.lines().zip(printed.lines()).take_while(|(old, new)| old == new).count();
-    let [old, new] = [stored, printed].map(|text| text.lines().nth(same).unwrap_or("(the end)"));
-    (stored != printed).then(|| format!("the output differs\nstored:  {old}\nprinted: {new}"))
+    let pairs = stored.lines().zip(printed.lines());
+    let same = pairs.take_while(|(old, new)| without_record(old) == without_record(new)).count();
+    let lines = [stored, printed].map(|text| text.lines().nth(same));
+    let [old, new] = lines.map(|line| line.unwrap_or("(the end)"));
+    (lines != [None, None]).then(|| format!("the output differs\nstored:  {old}\nprinted: {new}"))
+}
+
+/// A diagnosis leaves the record out of its command if the path does not fit on the screen. That
+/// depends on the folder in which this check runs.
+fn without_record(line: &str) -> &str {
+    const AGAIN: &str = "again  make replay";
+    let has_record = line.strip_prefix(AGAIN).is_some_and(|rest| rest.starts_with(" RECORD="));
+    if has_record { AGAIN } else { line }
 }
 
 #[test]
@@ -228,4 +238,11 @@ fn a_changed_or_missing_line_is_named() {
     assert_eq!(first_difference("a\nb\n", "a\nb\n"), None);
     let missing = "the output differs\nstored:  b\nprinted: (the end)";
     assert_eq!(first_difference("a\nb\n", "a\n").as_deref(), Some(missing));
+}
+
+#[test]
+fn the_length_of_a_records_path_makes_no_difference() {
+    let stored = "again  make replay RECORD=target/lab/choices.txt\n";
+    assert_eq!(first_difference(stored, "again  make replay\n"), None);
+    assert!(first_difference(stored, "again  make replay TEST=a SEED=1\n").is_some());
 }
