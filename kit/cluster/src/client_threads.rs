@@ -113,11 +113,12 @@ impl Waiting {
                 stop_if_failed();
                 let waiting: Vec<_> = self.tasks.iter().copied().flatten().collect();
                 let (waiting, seconds) = (waiting.join(", "), SOON.as_secs());
-                cluster.fail(failure!(
+                let failure = failure!(
                     ClerkAnswered,
                     "{seconds} s after all servers were up and connected, clients are still \
                      waiting for: {waiting}"
-                ));
+                );
+                cluster.fail(failure.after_waiting(SOON));
             }
         }
         self.done.into_values().collect()

@@ -260,11 +260,11 @@ impl Run {
         format!("{} {}", self.word(), self.failure_cause().key())
     }
 
-    /// The reason to repeat this run, if it failed on a busy machine. A run that crashed or used up
-    /// its memory is not repeated, because lateness does not excuse that.
+    /// The reason to repeat this run, if a busy machine may explain its failure. A run that crashed
+    /// or used up its memory is not repeated, because lateness does not excuse that.
     pub fn why_again(&self) -> Option<String> {
         let may_be_why = matches!(self.verdict, RunVerdict::Fail | RunVerdict::Timeout);
-        let lateness = self.lateness.filter(|it| may_be_why && it.is_machine_busy())?;
+        let lateness = self.lateness.filter(|it| may_be_why && it.may_explain_failure())?;
         Some(lateness.to_string())
     }
 

@@ -21,6 +21,25 @@ const LONG_PAUSE: Duration = Duration::from_millis(150);
 /// itself used less. Otherwise the test's own threads may just as well have delayed each other.
 const BUSY_CPU_SHARE: f64 = 0.5;
 
+/// A few delays can cost far more than their length, because each may start an election or a retry.
+/// They explain a missed limit of up to this many times the longest one.
+const COST_OF_A_DELAY: f64 = 50.0;
+
+/// On an idle machine, a correct solution may use this share of a limit, but at most
+/// [`LONGEST_RECOVERY`]. Many short delays explain a missed limit if they add up to the rest.
+const USUAL_SHARE_OF_LIMIT: f64 = 0.75;
+
+/// The network holds a call to a server that is down for up to 7 s, and an election may follow.
+const LONGEST_RECOVERY: Duration = Duration::from_secs(10);
+
+/// A wait of a test that has ended at its limit.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub struct MissedLimit {
+    pub seconds: f64,
+    /// The sum of the delays during the wait.
+    pub late_seconds: f64,
+}
+
 #[derive(Debug, Clone, Copy, PartialEq, Default, Serialize, Deserialize)]
 pub struct WakeupDelays {
     pub worst_seconds: f64,
@@ -30,6 +49,9 @@ pub struct WakeupDelays {
     pub others_share: Option<f64>,
     /// The share that the test's process used in those seconds. Earlier releases did not store it.
     pub own_share: Option<f64>,
+    /// `None` if the test has failed in another way, for example with too many RPCs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub missed_limit: Option<MissedLimit>,
 }
 
 impl WakeupDelays {
@@ -42,6 +64,21 @@ impl WakeupDelays {
     /// of the test. A pause or a CPU quota shows only in the test's own small share.
     pub fn is_machine_busy(&self) -> bool {
         self.may_affect_test() && (self.were_others_busy() || self.was_test_idle())
+    }
+
+    /// Whether the machine was busy, and its delays were long enough to cause the failure.
+    pub fn may_explain_failure(&self) -> bool {
+        self.is_machine_busy() && self.unexplained_limit().is_none()
+    }
+
+    /// Returns the missed limit in seconds, if a correct solution would have met it despite the
+    /// delays.
+    fn unexplained_limit(&self) -> Option<f64> {
+        let MissedLimit { seconds, late_seconds } = self.missed_limit?;
+        let needed = (seconds * USUAL_SHARE_OF_LIMIT).min(LONGEST_RECOVERY.as_secs_f64());
+        let has_long_delay = self.worst_seconds * COST_OF_A_DELAY >= seconds;
+        let has_too_little_time = seconds - late_seconds <= needed;
+        (!has_long_delay && !has_too_little_time).then_some(seconds)
     }
 
     fn were_others_busy(&self) -> bool {
@@ -65,6 +102,12 @@ impl fmt::Display for WakeupDelays {
             "threads woke up to {worst_seconds:.2} s late ({late_wakeups} {times} by more than \
              {limit} ms)"
         )?;
+        if let Some(seconds) = self.unexplained_limit().filter(|_| self.is_machine_busy()) {
+            return write!(
+                f,
+                ": the machine was busy, but that cannot explain a wait of {seconds:.0} s"
+            );
+        }
         let percent = others_share.map(|share| (share * 100.0).round());
         match percent {
             Some(percent) if self.were_others_busy() => {
@@ -74,5 +117,43 @@ impl fmt::Display for WakeupDelays {
             Some(percent) => write!(f, "; other processes took {percent} % of the machine"),
             None => Ok(()),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn delays(worst_seconds: f64, late_seconds: f64, limit: Option<f64>) -> WakeupDelays {
+        WakeupDelays {
+            worst_seconds,
+            late_wakeups: 31,
+            others_share: Some(0.9),
+            own_share: Some(0.1),
+            missed_limit: limit.map(|seconds| MissedLimit { seconds, late_seconds }),
+        }
+    }
+
+    #[test]
+    fn delays_explain_only_a_limit_of_their_own_size() {
+        for (worst, sum, limit, is_explained) in [
+            (0.05, 1.0, 60.0, false),
+            (0.05, 1.0, 10.0, false),
+            (0.05, 0.2, 2.0, true),
+            (0.05, 3.0, 10.0, true),
+            (0.7, 0.7, 10.0, true),
+            (0.7, 28.0, 60.0, false),
+            (0.7, 55.0, 60.0, true),
+            (12.0, 12.0, 60.0, true),
+        ] {
+            let delays = delays(worst, sum, Some(limit));
+            assert_eq!(delays.may_explain_failure(), is_explained, "{delays:?}");
+            assert_eq!(delays.to_string().contains("cannot explain"), !is_explained, "{delays}");
+        }
+    }
+
+    #[test]
+    fn any_delay_may_explain_a_failure_without_a_limit() {
+        assert!(delays(0.03, 0.1, None).may_explain_failure());
     }
 }

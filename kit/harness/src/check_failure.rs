@@ -3,6 +3,7 @@
 use course::{Cause, CauseId, CauseKind, legacy};
 use rules::Violation;
 use std::fmt;
+use std::time::Duration;
 
 /// Creates a [`CheckFailure`] from a variant of [`CauseId`] and the arguments of `format!`.
 ///
@@ -35,6 +36,7 @@ pub(crate) struct Details {
     pub(crate) evidence: Vec<u64>,
     pub(crate) index: Option<u64>,
     pub(crate) leader_statuses: Vec<String>,
+    pub(crate) missed_limit: Option<Duration>,
 }
 
 impl CheckFailure {
@@ -58,6 +60,7 @@ impl CheckFailure {
             leader_statuses,
             names_a_rule,
             is_from_host: false,
+            missed_limit: None,
         }))
     }
 
@@ -81,6 +84,15 @@ impl CheckFailure {
     #[must_use]
     pub fn at_index(mut self, index: impl Into<Option<u64>>) -> CheckFailure {
         self.0.index = index.into();
+        self
+    }
+
+    /// Says that the test has waited this long in vain. Much shorter delays of a busy machine then
+    /// do not excuse the failure.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn after_waiting(mut self, limit: Duration) -> CheckFailure {
+        self.0.missed_limit = Some(limit);
         self
     }
 

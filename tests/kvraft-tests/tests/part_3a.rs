@@ -142,10 +142,11 @@ fn check_all_done(cluster: &Cluster, ends: &Receiver<&'static str>) {
         let left = deadline.saturating_duration_since(Instant::now());
         let Ok(what) = ends.recv_timeout(left) else {
             let (waiting, limit) = (waiting.join(" and "), HEALED.as_secs());
-            cluster.fail(failure!(
+            let failure = failure!(
                 DoneAfterHealing,
                 "{waiting} did not return within {limit} s after the partition had healed"
-            ));
+            );
+            cluster.fail(failure.after_waiting(HEALED));
         };
         waiting.retain(|other| *other != what);
     }

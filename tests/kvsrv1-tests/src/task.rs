@@ -48,7 +48,7 @@ impl<T: Send + 'static> Task<T> {
             None => {
                 let text = format!("{} has not ended within {limit:.0?}", self.what);
                 let client = self.client.map(|client| ("client", client.to_string()));
-                cluster.fail(CheckFailure::new(cause, text).with_value(client))
+                cluster.fail(CheckFailure::new(cause, text).with_value(client).after_waiting(limit))
             }
         }
     }

@@ -226,11 +226,13 @@ impl Cluster {
         step!("wait until {servers} servers have applied index {index}");
         let since = world::elapsed();
         let mut pause = Duration::from_millis(10);
+        let mut waited = Duration::ZERO;
         for _ in 0..WAIT_ROUNDS {
             if self.applied_at(index).0 >= servers {
                 break;
             }
             thread::sleep(pause);
+            waited += pause;
             stop_if_failed();
             if pause < Duration::from_secs(1) {
                 pause *= 2;
@@ -246,7 +248,7 @@ impl Cluster {
                     NotApplied,
                     "only {count} of the {servers} servers that should apply index {index} did"
                 );
-                self.fail_since(since, what.at_index(index.0))
+                self.fail_since(since, what.at_index(index.0).after_waiting(waited))
             }
         }
     }
@@ -262,11 +264,12 @@ impl Cluster {
         limit: Duration,
         index: Option<Index>,
     ) -> CheckFailure {
-        let limit = limit.as_secs();
+        let seconds = limit.as_secs();
         let wanted = failure!(
             NoAgreement,
-            "no agreement on {value} within {limit} s among {servers} servers"
+            "no agreement on {value} within {seconds} s among {servers} servers"
         );
+        let wanted = wanted.after_waiting(limit);
         let Some(index) = index else { return wanted };
         let details = match self.applied_at(index) {
             (_, Some(other)) if other != *value => {

@@ -29,7 +29,7 @@ impl Cluster {
             }
         }
         let failure = failure!(NoLeader, "no leader among the connected servers within 5 s");
-        self.fail_since(since, failure)
+        self.fail_since(since, failure.after_waiting(Duration::from_secs(5)))
     }
 
     /// Checks that all connected servers are in the same term, and returns it.

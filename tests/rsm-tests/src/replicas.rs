@@ -149,10 +149,11 @@ impl Replicas {
             let leader = self.wait_for_leader(among).filter(|_| began.elapsed() < limit);
             let Some(leader) = leader else {
                 let seconds = limit.as_secs();
-                self.fail(failure!(
+                let failure = failure!(
                     LeaderAnswers,
                     "no leader has answered {left} of {count} submitted commands in {seconds} s"
-                ))
+                );
+                self.fail(failure.after_waiting(limit))
             };
             term = self.term_of(leader);
             let submits = self.submit(leader, left);
@@ -292,13 +293,14 @@ impl Submits {
             let Ok((command, answer)) = self.returns.recv_timeout(left) else {
                 stop_if_failed();
                 let (waiting, server) = (self.count - self.returned, &self.server);
-                replicas.fail(failure!(
+                let failure = failure!(
                     SubmitReturns,
                     "{waiting} of {} calls of `submit` on {server} have not returned {} s after \
                      {what}",
                     self.count,
                     within.as_secs()
-                ))
+                );
+                replicas.fail(failure.after_waiting(within))
             };
             self.record_return(replicas, command, answer);
         }

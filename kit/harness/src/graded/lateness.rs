@@ -2,12 +2,15 @@
 //! solution may fail if other programs keep the machine too busy.
 //!
 //! A thread of the harness, which computes nothing, repeatedly sleeps for 20 ms. If it wakes late,
-//! a student's threads wake late, too. That alone does not mean that the machine is to blame,
-//! because a solution that spins keeps its own threads waiting. So for each second with a late
-//! wake-up, the harness checks which processes used the cores: this process or others.
+//! a student's threads wake late, too. A scheduler may favor such a thread, and let only new
+//! threads wait, as those that handle RPCs are. So some wake-ups include the start of a thread.
+//!
+//! Late threads alone do not mean that the machine is to blame, because a solution that spins keeps
+//! its own threads waiting. So for each second with a late wake-up, the harness checks which
+//! processes used the cores: this process or others.
 
 use crate::run_context::RunContext;
-use course::{LATE_WAKEUP_DELAY, WakeupDelays};
+use course::{LATE_WAKEUP_DELAY, MissedLimit, WakeupDelays};
 use labos::usage::{self, CpuUsage};
 use labrt::sync::Mutex;
 use labrt::thread;
@@ -16,6 +19,10 @@ use std::sync::Arc;
 
 /// How long the watching thread sleeps. Waking it 50 times a second costs 0.05 % of a core.
 const SLEEP_INTERVAL: Duration = Duration::from_millis(20);
+
+/// One in this many wake-ups also waits for a new thread, which has a stack of this size.
+const WAKE_UPS_PER_THREAD: u64 = 5;
+const STACK_BYTES: usize = 64 << 10;
 
 /// How often the CPU usage is read. The system counts it in hundredths of a second.
 const CPU_SAMPLE_PERIOD: Duration = Duration::from_secs(1);
@@ -28,7 +35,8 @@ pub(super) struct LatenessMonitor {
 #[derive(Default)]
 struct WakeUpStatistics {
     worst: Duration,
-    late_wakeups: u64,
+    /// Each late wake-up, with its delay. There are at most 25 per second.
+    late_wakeups: Vec<(Instant, Duration)>,
     /// When the current period began, and the CPU usage up to then. `None` before the first period.
     period: Option<(Instant, Reading)>,
     late_in_period: bool,
@@ -61,8 +69,11 @@ impl LatenessMonitor {
         watch.statistics.lock().end_period(Instant::now(), Reading::now());
         let measured = watch.statistics.clone();
         let measure = move || {
-            loop {
+            for number in 0_u64.. {
                 thread::sleep(SLEEP_INTERVAL);
+                if number.is_multiple_of(WAKE_UPS_PER_THREAD) {
+                    wait_for_new_thread();
+                }
                 measured.lock().record_wake_up(Instant::now(), Reading::now);
             }
         };
@@ -81,7 +92,16 @@ impl LatenessMonitor {
         // After a pause, the test may fail before the watching thread has woken.
         measured.record_wake_up(Instant::now(), Reading::now);
         measured.end_period(Instant::now(), Reading::now());
-        Some(measured.lateness()).filter(WakeupDelays::may_affect_test)
+        let missed_limit = context.missed_limit().map(|limit| measured.during_last(limit));
+        Some(WakeupDelays { missed_limit, ..measured.lateness() })
+            .filter(WakeupDelays::may_affect_test)
+    }
+}
+
+/// This thread is one of std, so that it appears in no table of threads and takes no number there.
+fn wait_for_new_thread() {
+    if let Ok(started) = std::thread::Builder::new().stack_size(STACK_BYTES).spawn(|| ()) {
+        let _ = started.join();
     }
 }
 
@@ -91,7 +111,7 @@ impl WakeUpStatistics {
         let late = now.saturating_duration_since(due);
         self.worst = self.worst.max(late);
         if late > LATE_WAKEUP_DELAY {
-            self.late_wakeups += 1;
+            self.late_wakeups.push((now, late));
             self.late_in_period = true;
         }
         match self.period {
@@ -115,13 +135,22 @@ impl WakeUpStatistics {
         self.last_wake_up.get_or_insert(now);
     }
 
+    /// Adds up the delays during a wait that has just reached its limit.
+    fn during_last(&self, limit: Duration) -> MissedLimit {
+        let ended = self.last_wake_up.unwrap_or_else(Instant::now);
+        let recent = self.late_wakeups.iter().filter(|(at, _)| ended.duration_since(*at) <= limit);
+        let late: Duration = recent.map(|(_, delay)| *delay).sum();
+        MissedLimit { seconds: limit.as_secs_f64(), late_seconds: late.as_secs_f64() }
+    }
+
     fn lateness(&self) -> WakeupDelays {
         WakeupDelays {
             worst_seconds: self.worst.as_secs_f64(),
-            late_wakeups: self.late_wakeups,
+            late_wakeups: self.late_wakeups.len() as u64,
             others_share: self.late_periods.others_share(),
             own_share: (!self.late_time.is_zero())
                 .then(|| self.own_time.div_duration_f64(self.late_time)),
+            missed_limit: None,
         }
     }
 }

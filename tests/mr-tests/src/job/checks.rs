@@ -10,6 +10,7 @@ use harness::checks::{leave, stop_if_failed};
 use harness::{CheckFailure, failure, proved_wrong};
 use labrt::{thread, world};
 use std::cell::Cell;
+use std::time::Duration;
 
 /// How many seconds a worker gets to notice that its coordinator has ended.
 const SECONDS_TO_RETURN: u32 = 15;
@@ -23,7 +24,7 @@ impl Job {
             // The coordinator may still publish results, but only a worker can compute them.
             let lacks_results = || self.reduced_keys.get() < self.expected.key_count() as u64;
             if self.workers_left() == 0 && lacks_results() && was_deserted.replace(true) {
-                self.fail_to_end("all workers have returned");
+                self.fail_to_end("all workers have returned", Duration::ZERO);
             }
         });
     }
@@ -38,7 +39,8 @@ impl Job {
             }
             each_second(second);
         }
-        self.fail_to_end(&format!("after {seconds} s, done() has not returned true"));
+        let problem = format!("after {seconds} s, done() has not returned true");
+        self.fail_to_end(&problem, Duration::from_secs(seconds.into()));
     }
 
     /// Fails the test because of what this worker has just done, or else because of all workers.
@@ -115,10 +117,11 @@ impl Job {
         }
     }
 
-    fn fail_to_end(&self, problem: &str) -> ! {
+    fn fail_to_end(&self, problem: &str, waited: Duration) -> ! {
         let wrong = self.expected.compare(&self.files.lock());
         let output = wrong.as_ref().map_or("the output is complete", |wrong| &wrong.what);
-        self.fail(failure!(JobEnds, "{problem}, and {output}"), Focus::NoEnd(wrong));
+        let failure = failure!(JobEnds, "{problem}, and {output}");
+        self.fail(failure.after_waiting(waited), Focus::NoEnd(wrong));
         leave()
     }
 

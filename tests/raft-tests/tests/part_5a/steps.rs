@@ -71,7 +71,7 @@ pub fn settle(cluster: &Cluster, members: &Members) {
             NoAgreementOnMembers,
             "no agreement on the members {members:?} within {CHANGE_LIMIT:?}"
         );
-        check(cluster, began.elapsed() < CHANGE_LIMIT, &failure);
+        check(cluster, began.elapsed() < CHANGE_LIMIT, &failure.after_waiting(CHANGE_LIMIT));
         // A leader can change the members once it has committed a command.
         agree(cluster, 1);
         for server in connected() {

@@ -47,7 +47,8 @@ fn only_seconds_with_late_wakeups_are_judged() {
 #[test]
 fn lateness_is_no_excuse_for_what_is_proved_wrong() {
     let watch = LatenessMonitor::default();
-    let mut measured = WakeUpStatistics { late_wakeups: 100, ..WakeUpStatistics::default() };
+    let late_wakeups = vec![(Instant::now(), MS * 30); 100];
+    let mut measured = WakeUpStatistics { late_wakeups, ..WakeUpStatistics::default() };
     measured.late_periods = CpuUsage { total: 100, busy: 100, own: 0 };
     assert!(measured.lateness().is_machine_busy());
     *watch.statistics.lock() = measured;
@@ -74,4 +75,16 @@ fn a_pause_counts_before_the_watching_thread_has_woken() {
     watch.statistics.lock().last_wake_up = Instant::now().checked_sub(MS * 2020);
     let lateness = watch.lateness(&RunContext::default()).expect("a wake-up is overdue");
     assert!(lateness.worst_seconds >= 2.0, "{lateness}");
+}
+
+#[test]
+fn only_the_delays_during_a_wait_count_against_its_limit() {
+    let mut measured = WakeUpStatistics::default();
+    let mut now = Instant::now();
+    for late in [[0, 900].as_slice(), &[0; 500], &[100, 10, 300]].concat() {
+        now += SLEEP_INTERVAL + MS * late;
+        measured.record_wake_up(now, Reading::default);
+    }
+    assert_eq!(measured.during_last(MS * 10_000), MissedLimit { seconds: 10.0, late_seconds: 0.4 });
+    assert_eq!(measured.during_last(MS * 20_000).late_seconds, 1.3);
 }
