@@ -53,6 +53,12 @@ pub fn observation(run: &Run) -> String {
     }
 }
 
+/// Names the command that shows a failure which a busy machine has excused.
+pub fn excused_lines(command: Option<&str>) -> String {
+    let Some(command) = command else { return String::new() };
+    format!("      that failure may still be a bug; this shows its report:\n      {command}\n")
+}
+
 /// Says why the diagnosis of a long run will take a while.
 pub fn replay_lines(run: &Run) -> String {
     let text = format!("replaying seed {} for its diagnosis; Ctrl-C skips that", run.seed);

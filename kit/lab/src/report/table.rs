@@ -1,6 +1,7 @@
 //! The table of many runs: how often each test failed, how certain that rate is, and what failed.
 
 use crate::report::color::Colors;
+use crate::report::one_run::excused_lines;
 use crate::run::results::{FailureGroup, TestResults};
 use crate::text::printable;
 use course::{Mode, RunVerdict, sorted};
@@ -63,7 +64,8 @@ fn test_row(test: &TestResults, has_rates: bool, width: usize, is_wide: bool) ->
 }
 
 /// Mentions the runs that are missing from the numbers of a test.
-fn uncounted_runs_notes(TestResults { name, busy, given_up, runs, .. }: &TestResults) -> String {
+fn uncounted_runs_notes(test: &TestResults) -> String {
+    let TestResults { name, busy, first_busy, given_up, runs, .. } = test;
     let mut text = String::new();
     if *given_up {
         let why = if runs.iter().any(course::Run::is_over_budget) {
@@ -76,6 +78,7 @@ fn uncounted_runs_notes(TestResults { name, busy, given_up, runs, .. }: &TestRes
     if *busy > 0 {
         let _ =
             writeln!(text, "{name}: {busy} more runs failed on a busy machine and do not count");
+        text += &excused_lines(first_busy.as_deref());
     }
     text
 }

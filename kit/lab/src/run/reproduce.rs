@@ -1,6 +1,6 @@
 //! The commands that reproduce a run, and that shrink it.
 
-use crate::run::artifacts::CHOICES_FILE;
+use crate::run::artifacts::{CHOICES_FILE, REPORT_FILE};
 use crate::select::SelectedTest;
 use crate::text::typed;
 use course::{MAKE, Run, RunVerdict, TestRequest, edition};
@@ -12,6 +12,14 @@ const REPLAY: &str = "replay";
 pub fn command_to_reproduce(selected: &SelectedTest, run: &Run) -> String {
     let (target, settings) = target_and_settings(selected, run);
     format!("{MAKE} {target} {settings}{}", edition().setting())
+}
+
+/// Returns the command that shows the report of a run on real threads, if its files are kept.
+pub fn command_to_show(selected: &SelectedTest, run: &Run) -> Option<String> {
+    if run.record_file().is_some() {
+        return Some(command_to_reproduce(selected, run));
+    }
+    Some(format!("cat {}", typed(&run.files.as_ref()?.join(REPORT_FILE))))
 }
 
 /// Whether the command that reproduces a run is a replay, which prints the whole report.

@@ -3,7 +3,7 @@
 
 use super::statistics::Statistics;
 use crate::run::ranges::Ranges;
-use crate::run::reproduce::command_to_reproduce;
+use crate::run::reproduce::{command_to_reproduce, command_to_show};
 use crate::select::SelectedTest;
 use course::{Mode, Run, RunVerdict};
 use serde::{Deserialize, Serialize};
@@ -26,6 +26,9 @@ pub struct TestResults<'c> {
     pub failed: u64,
     /// The runs that failed on a busy machine. They count neither as failures nor as passed.
     pub busy: u64,
+    /// The command that shows the first of these failures, whose files are kept.
+    #[serde(skip)]
+    pub first_busy: Option<String>,
     /// Whether the remaining runs were skipped, because the processes kept dying or a run was over
     /// its budget.
     pub given_up: bool,
@@ -110,7 +113,11 @@ impl<'c> TestResults<'c> {
         self.done.add(run_number(run)..run_number(run).saturating_add(1));
         if run.why_again().is_some() {
             self.busy += 1;
-            return run.files.clone();
+            if self.first_busy.is_some() {
+                return run.files.clone();
+            }
+            self.first_busy = command_to_show(self.selected(), run);
+            return None;
         }
         self.count_outcome(run)
     }
