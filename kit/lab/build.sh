@@ -4,23 +4,30 @@
 #
 # Usage: build.sh PACKAGE [PAGE]
 # PAGE is given for a first build, as something to read meanwhile.
+#
+# Cargo writes into two files, and a background job reads them. So a fault of that job cannot fail
+# the build. This script uses only what POSIX requires.
 
 # As in make, CARGO may contain arguments: cargo +1.90.
 cargo=${CARGO:-cargo}
 package=$1
 page=$2
 
-# Prints Cargo's own output, a line `"kind"..` for each crate, a line `tick` every second, and the
-# exit code. Cargo stays in the foreground, because a job in the background ignores Ctrl-C. The
-# ticks end when their reader does.
-build() {
-	while sleep 1 >/dev/null && echo tick; do :; done 2>/dev/null &
-	ticker=$!
-	{
-		$cargo build --package "$package" --message-format=json-render-diagnostics
-		echo "exit code $?" >&2
-	} | grep --line-buffered -oE '"kind":\["(lib|proc-macro|bin)"'
-	kill $ticker 2>/dev/null
+folder=${TMPDIR:-/tmp}/raftlab-build-$$
+messages=$folder/messages
+said=$folder/said
+
+is_live=
+[ -t 2 ] && [ "${TERM:-dumb}" != dumb ] && is_live=1
+
+erase() {
+	[ -z "$is_live" ] || printf '\r\033[K'
+}
+
+# In a terminal, each line of progress replaces the last one.
+show() {
+	erase
+	if [ -n "$is_live" ]; then printf '%s' "$1"; else echo "$1"; fi
 }
 
 introduce() {
@@ -33,53 +40,77 @@ introduce() {
 }
 
 count_packages() {
-	$cargo tree --frozen --edges=no-dev --prefix=none --package "$package" 2>/dev/null </dev/null |
+	$cargo tree --frozen --edges=no-dev --prefix=none --package "$package" |
 		cut -d ' ' -f 1,2 | sort -u | grep -c .
 }
 
+# Counts the crates that Cargo has compiled (false), or that were up to date (true).
+count_crates() {
+	grep -E '"kind":\["(lib|proc-macro|bin)"' "$messages" | grep -c "\"fresh\":$1"
+}
+
 report() {
-	# Before its first crate, Cargo may still be downloading the packages.
-	if [ $compiled -gt 0 ] && [ -z "$total" ]; then
-		total=$(count_packages)
+	compiled=$(count_crates false)
+	fresh=$(count_crates true)
+	last=$(tail -n 1 "$said")
+	case $last in
+	*'waiting for file lock on '*directory*)
+		if [ $((compiled + fresh)) -eq 0 ]; then
+			show "Waiting for another Cargo, such as your editor's."
+			return
+		fi
+		;;
+	*'spurious network error'*) show "Cargo cannot reach its registry, and tries again." && return ;;
+	*'Download'* | *'Updating '*index) show "Cargo is downloading crates." && return ;;
+	esac
+	# Before its first crate, Cargo may not know the packages yet.
+	if [ $((compiled + fresh)) -gt 0 ] && [ -z "$packages" ]; then
+		packages=$(count_packages)
 	fi
 	count=$compiled
-	if [ "${total:-0}" -gt 0 ]; then
+	if [ "${packages:-0}" -gt 0 ]; then
 		# A package may have several crates, and the build has not ended.
-		count="$((compiled < total ? compiled : total - 1)) of $total"
+		count="$compiled of $((packages - fresh > compiled ? packages - fresh : compiled + 1))"
 	fi
-	echo "  $count crates compiled after $(($(date +%s) - began)) s"
+	show "  $count crates compiled after $seconds s"
 }
 
-on_tick() {
-	ticks=$((ticks + 1))
-	[ $ticks -ne 3 ] || introduce
-	[ $((ticks % 8)) -ne 3 ] || report
-}
-
+# The job ends by itself if this script is killed. Its `sleep` must not keep a pipe open.
 show_progress() {
-	began=$(date +%s)
-	ticks=0
-	compiled=0
-	total=
-	said=
-	code=1
+	seconds=0
+	packages=
+	while sleep 1 >/dev/null && kill -0 $$; do
+		seconds=$((seconds + 1))
+		[ $seconds -ne 3 ] || introduce
+		[ $((seconds % 8)) -ne 3 ] || report
+	done
+}
+
+end_progress() {
+	kill "$display" 2>/dev/null
+	wait "$display" 2>/dev/null
+	erase >&2
+}
+
+if ! mkdir -m 700 "$folder" 2>/dev/null || ! (echo >"$said") 2>/dev/null; then
+	exec $cargo build --quiet --package "$package"
+fi
+show_progress </dev/null >&2 2>/dev/null &
+display=$!
+trap 'rm -rf "$folder"' EXIT
+trap 'end_progress; exit 130' HUP INT TERM
+
+# Cargo stays in the foreground, because a job in the background ignores Ctrl-C.
+$cargo build --package "$package" --message-format=json-render-diagnostics >"$messages" 2>"$said"
+code=$?
+end_progress
+# After a success, `cargo run` repeats any warnings.
+if [ $code -ne 0 ]; then
 	while IFS= read -r line; do
 		case $line in
-		tick) on_tick ;;
-		'"kind"'*) compiled=$((compiled + 1)) ;;
-		'exit code '*) code=${line##* } ;;
-		*'waiting for file lock on '*directory*)
-			echo "Waiting for another Cargo, such as your editor's."
-			;;
-		*'spurious network error'* | *'Downloading crates'* | *'Updating '*index) echo "$line" ;;
 		'   Compiling '* | '  Downloaded '*) ;;
-		*) said="$said$line
-" ;;
+		*) printf '%s\n' "$line" ;;
 		esac
-	done
-	# After a success, `cargo run` repeats any warnings.
-	[ "$code" -eq 0 ] || printf '%s' "$said"
-	return "$code"
-}
-
-build 2>&1 | show_progress >&2
+	done <"$said" >&2
+fi
+exit $code

@@ -23,7 +23,7 @@ fi
 
 # rustc links with cc, unless cargo's settings name another linker.
 names_linker() {
-	env | grep -q '^[^=]*LINKER=\|FLAGS=.*linker' ||
+	env | grep -q -e '^[^=]*LINKER=' -e 'FLAGS=.*linker' ||
 		grep -qs linker .cargo/config* ../.cargo/config* "${CARGO_HOME:-$HOME/.cargo}"/config*
 }
 # Without the developer tools, macOS has a cc that only says what to install.

@@ -42,6 +42,8 @@ pub struct CrateCount {
     total: Option<usize>,
     /// The highest count so far.
     compiled: usize,
+    /// The crates that need no compiler, at the time of that count.
+    up_to_date: usize,
 }
 
 impl CrateCount {
@@ -50,7 +52,14 @@ impl CrateCount {
     pub fn new(mut cargo: Command, package: &str, programs: usize) -> CrateCount {
         cargo.args(["tree", "--frozen", "--edges=no-dev", "--prefix=none", "--package", package]);
         cargo.stdout(Stdio::piped());
-        CrateCount { list: Some(cargo), listed: None, programs, total: None, compiled: 0 }
+        CrateCount {
+            list: Some(cargo),
+            listed: None,
+            programs,
+            total: None,
+            compiled: 0,
+            up_to_date: 0,
+        }
     }
 
     /// Returns the line for the screen. The file has Cargo's JSON messages so far.
@@ -58,11 +67,16 @@ impl CrateCount {
     /// The count never falls. A build that has waited for the watch passes the watch's file first,
     /// and then its own, which is empty until its Cargo has the lock. The crates stay compiled.
     pub fn describe(&mut self, messages: &Path, elapsed: Duration) -> String {
-        let compiled = count_compiled(&fs::read(messages).unwrap_or_default());
-        let compiled = compiled.max(self.compiled);
-        self.compiled = compiled;
+        let messages = fs::read(messages).unwrap_or_default();
+        let [compiled, up_to_date] =
+            [false, true].map(|is_fresh| count_crates(&messages, is_fresh));
+        if compiled >= self.compiled {
+            self.compiled = compiled;
+            self.up_to_date = up_to_date;
+        }
+        let compiled = self.compiled;
         // Before its first crate, Cargo may still be downloading the packages.
-        if let Some(list) = self.list.take_if(|_| compiled > 0) {
+        if let Some(list) = self.list.take_if(|_| compiled + up_to_date > 0) {
             let (sender, receiver) = channel();
             let _ = thread::Builder::new().spawn(move || sender.send(count_packages(list)));
             self.listed = Some(receiver);
@@ -74,20 +88,19 @@ impl CrateCount {
         match self.total {
             // A package may have several crates, and the build has not ended.
             Some(total) => {
-                format!(
-                    "  {} of {total} crates compiled after {seconds} s",
-                    compiled.min(total - 1)
-                )
+                let total = total.saturating_sub(self.up_to_date).max(compiled + 1);
+                format!("  {compiled} of {total} crates compiled after {seconds} s")
             }
             None => format!("  {compiled} crates compiled after {seconds} s"),
         }
     }
 }
 
-/// Cargo reports a crate that is up to date like one that it has compiled.
-fn count_compiled(messages: &[u8]) -> usize {
+/// Counts the crates that Cargo has compiled, or those that it calls fresh, which were up to date.
+fn count_crates(messages: &[u8], is_fresh: bool) -> usize {
     let artifacts = cargo_messages(messages).filter(|it| it["reason"] == "compiler-artifact");
-    artifacts.filter(|it| it["target"]["kind"][0] != "custom-build").count()
+    let crates = artifacts.filter(|it| it["target"]["kind"][0] != "custom-build");
+    crates.filter(|it| (it["fresh"] == true) == is_fresh).count()
 }
 
 fn count_packages(mut list: Command) -> Option<usize> {
@@ -99,13 +112,17 @@ fn count_packages(mut list: Command) -> Option<usize> {
 }
 
 #[test]
-fn the_count_does_not_fall_when_another_cargo_takes_over() {
+fn the_count_omits_fresh_crates_and_does_not_fall_when_another_cargo_takes_over() {
     let file = std::env::temp_dir().join(format!("build-progress-{}.jsonl", std::process::id()));
     let mut crates =
-        CrateCount { list: None, listed: None, programs: 0, total: Some(5), compiled: 0 };
-    let artifact = "{\"reason\":\"compiler-artifact\",\"target\":{\"kind\":[\"lib\"]}}\n";
-    for (in_file, shown) in [(3, 3), (0, 3), (1, 3), (4, 4)] {
-        fs::write(&file, artifact.repeat(in_file)).expect("writable");
+        CrateCount { list: None, total: Some(25), ..CrateCount::new(crate::cargo(), "raft", 0) };
+    let artifact = |is_fresh: bool| {
+        let fields = r#""reason":"compiler-artifact","target":{"kind":["lib"]}"#;
+        format!("{{{fields},\"fresh\":{is_fresh}}}\n")
+    };
+    for (fresh, compiled, shown) in [(20, 0, 0), (20, 3, 3), (0, 0, 3), (23, 1, 3)] {
+        let text = artifact(true).repeat(fresh) + &artifact(false).repeat(compiled);
+        fs::write(&file, text).expect("writable");
         let expected = format!("  {shown} of 5 crates compiled after 0 s");
         assert_eq!(crates.describe(&file, Duration::ZERO), expected);
     }

@@ -5,10 +5,11 @@
 //! on every machine. They take a few seconds. Ctrl-C skips what is left, and changes no verdict.
 
 use crate::language::say;
-use crate::report::console::{Console, Status};
+use crate::report::console::Console;
 use crate::report::diagnosis::Label;
 use crate::report::failure::{Failure, Report};
 use crate::report::failures;
+use crate::report::status::Status;
 use crate::run::artifacts::RunId;
 use crate::run::interrupt::{Interrupt, was_interrupted};
 use crate::run::profile::{is_appeal, is_grading};

@@ -4,16 +4,18 @@
 use crate::arguments::Outlook;
 use crate::report::color::Colors;
 use crate::report::notes::PrintedNotes;
+use crate::report::status::Status;
 use crate::report::{one_run, outlook};
 use crate::run::event::RunEvent;
+use crate::run::reproduce::command_to_show;
 use crate::run::results::{Results, TestResults};
 use crate::run::schedule::Job;
 use crate::select::SelectedTest;
 use course::{Run, RunVerdict, SortedMap};
 use indicatif::{MultiProgress, ProgressBar, ProgressDrawTarget, ProgressStyle};
-use labos::terminal::{ChangedMode, enable_escape_codes, hide_control_characters};
+use labos::terminal::{ChangedMode, hide_control_characters};
 use std::cell::RefCell;
-use std::io::{IsTerminal, Write, stderr, stdout};
+use std::io::{Write, stdout};
 use std::time::{Duration, Instant};
 
 /// If tests run more than once, at most this many failures per test are printed as they happen.
@@ -48,35 +50,11 @@ struct LiveDisplay {
     running: SortedMap<(u32, usize), (Instant, ProgressBar)>,
 }
 
-/// A line that says what the runner is doing. Only a terminal shows it, until this is dropped.
-pub struct Status(Option<ChangedMode>);
-
-impl Status {
-    pub fn show(text: &str) -> Status {
-        let is_live = stdout().is_terminal() && stderr().is_terminal() && enable_escape_codes();
-        // A `^C` would stay on the screen.
-        let mode = is_live.then(hide_control_characters).flatten();
-        if mode.is_some() {
-            eprint!("{text} ");
-        }
-        Status(mode)
-    }
-}
-
-impl Drop for Status {
-    fn drop(&mut self) {
-        if self.0.is_some() {
-            eprint!("\r\x1b[K");
-        }
-    }
-}
-
 impl Console {
     /// Opens a console on the standard streams. It has a live display if standard output and
     /// standard error are terminals.
     pub fn open() -> Console {
-        let live = stdout().is_terminal() && stderr().is_terminal() && enable_escape_codes();
-        Console { live: live.then(LiveDisplay::new), ..Console::open_plain() }
+        Console { live: Status::is_live().then(LiveDisplay::new), ..Console::open_plain() }
     }
 
     /// With an outlook, the progress is that of the whole finish.
@@ -133,9 +111,12 @@ impl Console {
                 self.show_ended(job, run, results, true);
                 if run.verdict == RunVerdict::Pass {
                     let word = self.colors.paint(RunVerdict::Busy, RunVerdict::Busy);
-                    let name = &results.tests[job.test].name;
+                    let test = &results.tests[job.test];
                     let what = "failed on a busy machine, passed when run again";
-                    self.print(&format!("{word}  {name}  {what}\n"));
+                    self.print(&format!("{word}  {}  {what}\n", test.name));
+                    let failed = test.runs.iter().find(|failed| failed.number == job.first);
+                    let command = failed.and_then(|run| command_to_show(test.selected(), run));
+                    self.print(&one_run::excused_lines(command.as_deref()));
                 }
             }
             RunEvent::Tick => self.tick(results),

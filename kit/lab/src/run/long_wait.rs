@@ -1,5 +1,6 @@
 //! Says why a build takes long, and how far it is.
 
+use crate::report::status::Status;
 use crate::run::marks::{is_built_in_background, messages_of_background_build};
 use crate::run::profile::Profile;
 use course::{CrateCount, report_during};
@@ -30,17 +31,19 @@ impl Build {
     /// Runs Cargo, and prints its progress. Prints the reason for a long wait whenever it changes.
     pub fn explain_wait<T>(mut self, cargo: impl FnOnce() -> T) -> T {
         let mut last = None;
+        let reason = Status::empty();
+        let count = Status::empty();
         report_during(cargo, |elapsed| {
             let wait = self.wait();
             let before = last.replace(wait);
             if before != Some(wait) {
-                self.reason(wait, before.is_none()).inspect(|reason| eprintln!("{reason}"));
+                self.reason(wait, before.is_none()).inspect(|text| reason.update(text));
             }
             let messages = match wait {
                 Wait::Watch => messages_of_background_build(&self.target),
                 Wait::Compiler | Wait::Unknown => self.messages.clone(),
             };
-            eprintln!("{}", self.crates.describe(&messages, elapsed));
+            count.update(&self.crates.describe(&messages, elapsed));
         })
     }
 

@@ -151,6 +151,41 @@ fn the_first_build_of_make_says_how_far_it_is_and_what_to_read() {
 }
 
 #[test]
+fn the_count_of_make_omits_the_crates_that_were_up_to_date() {
+    let bench = Bench::new("fresh-crates");
+    let tree = tree(&bench, "tree", "word");
+    run_in(&bench, &tree, bench.program(env!("CARGO"), &["build"], &[])).exits(0);
+    let hold = bench.file("hold");
+    write(&tree.join("raft/build.rs"), HOLDS_CARGO);
+    let script = root().join("kit/lab/build.sh");
+    let settings = [("HOLD", hold.to_str().unwrap())];
+    let build = bench.program("sh", &[script.to_str().unwrap(), "linear"], &settings);
+    let mut build = start_in(&bench, &tree, build);
+    let mut lines = BufReader::new(build.stderr.take().unwrap()).lines().map(Result::unwrap);
+    let count = lines.find(|line| line.contains(" of ") && line.contains("crates compiled"));
+    await_file(&hold);
+    fs::remove_file(&hold).unwrap();
+    assert!(build.wait().unwrap().success());
+    assert!(count.as_ref().unwrap().starts_with("  0 of 2 crates compiled"), "{count:?}");
+}
+
+#[test]
+fn a_build_of_make_needs_none_of_the_tools_of_its_display() {
+    let bench = Bench::new("broken-tools");
+    let tree = tree(&bench, "tree", "word");
+    let script = root().join("kit/lab/build.sh");
+    for tools in [["grep", "sleep", "tail", "cut", "sort"].as_slice(), &["mkdir"]] {
+        // Functions take the place of the programs.
+        let broken =
+            String::from_iter(tools.iter().map(|tool| format!("{tool}() {{ return 2; }}; ")));
+        let arguments = ["-c", &format!("{broken}. \"$0\""), script.to_str().unwrap(), "linear"];
+        let _ = fs::remove_file(bench.file("shared/debug/linear"));
+        run_in(&bench, &tree, bench.program("sh", &arguments, &[])).exits(0);
+        assert!(bench.file("shared/debug/linear").exists());
+    }
+}
+
+#[test]
 fn a_failed_build_of_make_shows_the_errors_and_ends_with_cargos_code() {
     let bench = Bench::new("errors-of-make");
     let tree = tree(&bench, "tree", "word");
