@@ -33,7 +33,9 @@ use course::{
     ChoicesFile, ChoicesHeader, Course, MAKE, Mode, RecordFile, Run, RunVerdict, SeedLog, Seeds,
     TestRequest,
 };
-use notes::{earlier_failure_note, final_summary, origin_lines, whole_report};
+use notes::{
+    dropped_choices_note, earlier_failure_note, final_summary, origin_lines, whole_report,
+};
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -154,7 +156,12 @@ impl Replay<'_> {
         let earlier_hash = before.as_ref().and_then(Run::hash);
         runner.request.ends_repeats =
             profile == Profile::Unoptimized && self.session.arguments.optimized.is_none();
-        let played = runner.simulate_with_log(&self.selected, self.seeds)?;
+        let mut played = runner.simulate_with_log(&self.selected, self.seeds)?;
+        let has_passed = played.as_ref().is_some_and(|it| it.result.verdict == RunVerdict::Pass);
+        let has_dropped_choices = has_passed && self.drop_choices_that_hide_failure(&mut runner)?;
+        if has_dropped_choices {
+            played = runner.simulate_with_log(&self.selected, self.seeds)?;
+        }
         if played.as_ref().is_some_and(|played| runner.was_cut_short(&played.result)) {
             eprintln!("{WHY_REPEATS_ARE_OPTIMIZED}");
             // Both builds use the same folder for this invocation.
@@ -172,6 +179,7 @@ impl Replay<'_> {
         let origin = |it: ChoicesFile| origin_lines(&it.header.kit, it.header.processor.as_deref());
         let mut notes = final_summary(&run, earlier_hash);
         notes.extend(followed.map(origin).unwrap_or_default());
+        notes.extend(has_dropped_choices.then(dropped_choices_note));
         let is_whole = runner.request.log_filter.is_some();
         let log = run.files.as_deref().map(|kept| log_to_print(&kept.join(LOG_FILE), is_whole));
         let text = match run.verdict {
@@ -195,6 +203,19 @@ impl Replay<'_> {
         };
         results.add(0, run);
         Ok(log.unwrap_or_default() + &text + &self.debugger_commands(&runner)?)
+    }
+
+    /// The kept choices of a seed may be those of older code, and pass with this code. Other
+    /// commands run the seed without them, and may have printed this replay for a failure of that
+    /// run. If there is such a failure, the runner stops following the choices.
+    fn drop_choices_that_hide_failure(&self, runner: &mut Runner) -> io::Result<bool> {
+        if self.session.arguments.choices.is_some() || runner.request.follow.is_none() {
+            return Ok(false);
+        }
+        let kept = runner.request.follow.take();
+        let has_failed = runner.fails_by_seed(&self.selected, self.seeds)?;
+        runner.request.follow = kept.filter(|_| !has_failed);
+        Ok(has_failed)
     }
 
     /// Returns the command lines for two debuggers if `BACKEND=threads` is set, or else nothing.

@@ -53,6 +53,10 @@ pub fn earlier_failure_note(test: &str, before: &Run) -> Option<Section> {
     before.is_reported().then_some(note)
 }
 
+pub fn dropped_choices_note() -> Section {
+    Section::new("the kept choices of this seed's earlier run pass now, but the seed itself fails")
+}
+
 /// Says when the run ended, whether it behaved like the previous run, and where the log is.
 pub fn final_summary(run: &Run, earlier: Option<u64>) -> Vec<Section> {
     let mut notes = Vec::new();

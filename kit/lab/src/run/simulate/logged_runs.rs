@@ -106,6 +106,12 @@ impl Runner<'_> {
         Ok(run.is_some_and(|run| self.was_cut_short(&run)))
     }
 
+    /// Whether the last of the seeds fails in a run that keeps no files.
+    pub fn fails_by_seed(&self, selected: &SelectedTest, seeds: Seeds) -> io::Result<bool> {
+        let run = self.simulate_without_log(selected, seeds)?;
+        Ok(run.is_some_and(|run| run.verdict.is_failure()))
+    }
+
     fn simulate_without_log(
         &self,
         selected: &SelectedTest,
