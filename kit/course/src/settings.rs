@@ -49,7 +49,7 @@ table! { OF_TESTS:
         row("OPTIMIZED", "optimized=", "tests mit replays stress hunt finish watch").inherited();
     KEEP: bool = switch, row("KEEP", "keep", "tests mit replays checks").inherited();
     REPORTS: bool = switch, row("REPORTS", "reports=", "tests mit").inherited();
-    ADVICE: bool = switch, row("ADVICE", "advice=", "test mit");
+    ADVICE: bool = switch, row("ADVICE", "advice=", "test mit watch");
     FIRST: bool = switch, row("FIRST", "first", "tests mit stress").inherited();
     NOCAPTURE: bool = switch, row("", "nocapture no-capture show-output", "tests replays");
     SCENARIOS: bool = switch, row("", "scenarios", "tests replays");

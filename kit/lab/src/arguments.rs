@@ -121,6 +121,7 @@ pub struct ShownRun {
 pub struct WatchSettings {
     pub jobs: Option<NonZeroU32>,
     pub optimized: Option<bool>,
+    pub skips_advice: bool,
 }
 
 /// The log to print, and the part of it to show.

@@ -182,7 +182,8 @@ fn watch(call: &Call) -> Result<Command, String> {
     let (words, part) = selection(call)?;
     let jobs = call.get(settings::JOBS);
     let optimized = call.get(settings::OPTIMIZED);
-    Ok(Command::Watch(words, part, WatchSettings { jobs, optimized }))
+    let skips_advice = call.get(settings::ADVICE) == Some(false);
+    Ok(Command::Watch(words, part, WatchSettings { jobs, optimized, skips_advice }))
 }
 
 /// Returns the words that select tests, and the part to which these must belong. Without such

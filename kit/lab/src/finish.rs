@@ -6,19 +6,22 @@ pub mod stages;
 
 use crate::arguments::TestArguments;
 use crate::exit::{CommandError, Exit};
-use crate::position::{Need, Position, current_part};
+use crate::next::Level;
+use crate::position::{KEY_OF_WATCH, Need, Position, current_part};
 use crate::progress::{Finish, Last, Progress, tracked};
 use crate::report::console::Console;
 use crate::run::reproduce::command_to_simulate;
 use crate::scenario_files::InvalidFile;
 use crate::select::{SelectedTest, part_named, played_for};
 use crate::sources::code_of;
+use crate::steps::Verdict;
 use crate::tasks::open;
 use crate::text::counted;
 use crate::{grading, kept_runs, next, solution};
 use course::{Course, Part, RunVerdict, root};
 use play::{Play, Stop};
 use stages::Stage;
+use std::env;
 
 pub fn finish(
     course: &Course,
@@ -30,6 +33,10 @@ pub fn finish(
         if exit != Exit::Passed {
             return Ok(exit);
         }
+    }
+    // The watch names its own key.
+    if env::var_os(KEY_OF_WATCH).is_none() {
+        print(&next::what_is_left());
     }
     Ok(Exit::Passed)
 }
@@ -56,7 +63,8 @@ fn finish_part(
     invalid: &[InvalidFile],
 ) -> Result<Exit, CommandError> {
     let code = code_of(part);
-    if let Some(exit) = stop_at_unfinished_step(course, part, &code)? {
+    let position = Position::in_own_crate(course, part)?;
+    if let Some(exit) = stop_at_unfinished_step(&position, &code)? {
         return Ok(exit);
     }
     let stages = stages::of(course, part, arguments)?;
@@ -91,16 +99,14 @@ fn finish_part(
         print(&run.offer());
     }
     print_verdict(part, None);
+    let steps = Level::of_steps(part, !position.lacks_unit_tests);
+    print(&next::levels(part, steps, None, &Progress::kept()));
     Ok(Exit::Passed)
 }
 
 /// Prints what keeps the part from being tested, if anything does.
-fn stop_at_unfinished_step(
-    course: &Course,
-    part: &Part,
-    code: &str,
-) -> Result<Option<Exit>, CommandError> {
-    let position = Position::in_own_crate(course, part)?;
+fn stop_at_unfinished_step(position: &Position, code: &str) -> Result<Option<Exit>, CommandError> {
+    let part = position.part;
     position.remember(code.to_owned())?;
     if position.lacks_unit_tests {
         print(&next::without_unit_tests());
@@ -109,6 +115,9 @@ fn stop_at_unfinished_step(
     let (why, exit) = match position.need {
         _ if tasks > 0 => (format!("it has {}", counted(tasks, "open task")), Exit::Failed),
         Need::Compile(_) => (String::from("the code does not compile"), Exit::NotBuilt),
+        Need::Step(_) if matches!(position.steps.verdicts.last(), Some(Verdict::Stopped(_))) => {
+            (String::from("the unit test of a step has no result"), Exit::Undecided)
+        }
         // The stages run the graded tests of the steps.
         Need::Step(_) if position.graded_test().is_none() => {
             let why = String::from("the unit test of a step fails");
@@ -118,7 +127,7 @@ fn stop_at_unfinished_step(
         }
         _ => return Ok(None),
     };
-    print(&next::advice(&position, &Progress::kept()));
+    print(&next::advice(position, &Progress::kept()));
     print_verdict(part, Some(&why));
     Ok(Some(exit))
 }

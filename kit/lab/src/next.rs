@@ -1,10 +1,12 @@
 //! `lab next`: shows the learner's progress, and what to do next.
 
 mod lessons;
+mod levels;
 mod real_run;
 mod step_advice;
 
 pub use lessons::lessons;
+pub use levels::{Level, after_test, levels, what_is_left};
 pub use real_run::RealRun;
 pub use step_advice::{describe_failure, step_of_test};
 
@@ -13,6 +15,7 @@ use crate::language::{language_of_user, say};
 use crate::position::{Need, Position, failed_test, first_not_done, is_given, need_in};
 use crate::progress::{Last, Progress};
 use crate::report::terminal;
+use crate::second_look::Look;
 use crate::select::parts_of;
 use crate::tasks::{Task, crates_with_stale_allow, open};
 use crate::text::{counted, padded, printable, wrapped};
@@ -45,12 +48,18 @@ pub fn without_unit_tests() -> String {
 }
 
 pub fn next(course: &Course, position: &Position) -> String {
+    let open = open(root());
+    overview(course, position, &Progress::kept(), &open, &offers(course, position, &open))
+}
+
+/// Returns the warnings, and what a learner may do with a part that passes.
+fn offers(course: &Course, position: &Position, open: &[Task]) -> String {
     let workspace = root();
-    let open = open(workspace);
-    let mut text = overview(course, position, &Progress::kept(), &open);
+    let mut text = String::new();
     let name = position.part.student_crate();
-    let has_passed = matches!(position.need, Need::Finish | Need::Nothing);
-    if has_passed && crates_with_stale_allow(workspace, &open).contains(&name) {
+    let has_passed = position.need == Need::Nothing
+        || position.look.as_ref().is_some_and(Look::leaves_only_finish);
+    if has_passed && crates_with_stale_allow(workspace, open).contains(&name) {
         let what = say!(
             "{name} has no tasks left: delete #![allow(unused, ...)] in its lib.rs",
             "{name} 已经没有任务：请删掉它的 lib.rs 里的 #![allow(unused, ...)]"
@@ -81,32 +90,47 @@ pub fn real_run<'c>(course: &'c Course, part: &'c Part) -> Option<RealRun<'c>> {
     RealRun::of(course, part).or(cluster).filter(|_| is_done(part))
 }
 
-fn overview(course: &Course, position: &Position, progress: &Progress, open: &[Task]) -> String {
+/// Ends with the one thing to do next, so the `offers` come before that.
+fn overview(
+    course: &Course,
+    position: &Position,
+    progress: &Progress,
+    open: &[Task],
+    offers: &str,
+) -> String {
     if matches!(position.need, Need::Compile(_)) {
-        return advice(position, progress);
+        return offers.to_owned() + &advice(position, progress);
     }
+    let part = position.part;
     let is_done = |part: &&Part| need_in(course, part, progress, open) == Need::Nothing;
     let done: Vec<&Part> = parts_of(course).filter(is_done).collect();
     let mut text = done_line(&done, progress) + &step_advice::progress(position) + "\n";
     if position.lacks_unit_tests {
         text += &without_unit_tests();
     }
-    text += &unfinished_below(course, position.part, open);
-    let following = first_not_done(course, progress, open);
-    text += &match position.need {
-        Need::Nothing if !is_done(&following) => {
-            let name = &position.part.name;
-            let following = &following.name;
-            let what = say!("{name} is done", "{name} 已经完成");
-            let goes_on = say!("goes on with {following}", "继续做 {following}");
-            paragraph("next", &what) + &ways(&[(&format!("{MAKE} watch"), &goes_on)])
-        }
-        _ => advice(position, progress),
-    };
+    text += &unfinished_below(course, part, open);
+    text += offers;
     if let Some(test) = done.iter().find_map(|part| failed_test(course, part, progress)) {
         text += &failure_advice("also", test, progress);
     }
-    text
+    let has_passed_steps = matches!(position.need, Need::Tests | Need::Finish | Need::Nothing);
+    if has_passed_steps && !is_given(part, progress) {
+        if position.need != Need::Nothing {
+            text += &step_advice::left_over(position);
+        }
+        let steps = Level::of_steps(part, !position.lacks_unit_tests);
+        text += &levels(part, steps, position.look.as_ref(), progress);
+    }
+    let following = first_not_done(course, progress, open);
+    text + &match position.need {
+        Need::Nothing if !is_done(&following) => {
+            let following = &following.name;
+            let what = say!("go on with {following}", "继续做 {following}");
+            let effect = say!("shows its first open step", "显示它第一个未完成的步骤");
+            paragraph("next", &what) + &ways(&[(&format!("{MAKE} watch"), &effect)])
+        }
+        _ => advice(position, progress),
+    }
 }
 
 /// Warns a learner who has skipped a part that this one is built on.
@@ -153,7 +177,6 @@ fn done_line(done: &[&Part], progress: &Progress) -> String {
 pub fn advice(position: &Position, progress: &Progress) -> String {
     let name = &position.part.name;
     let page = path_of_page(position.part);
-    let finish = format!("{MAKE} finish-{name}");
     let (what, rest) = match &position.need {
         Need::Step(number) => {
             return step_advice::describe(&position.steps, *number)
@@ -184,19 +207,9 @@ pub fn advice(position: &Position, progress: &Progress) -> String {
             let runs = say!("runs its tests", "运行它的测试");
             let explains = say!("explains the part", "讲解这一部分");
             let ways = ways(&[(&format!("{MAKE} watch"), &runs), (&page, &explains)]);
-            (format!("{name}, {}", position.part.title), ways + &step_advice::left_over(position))
+            (format!("{name}, {}", position.part.title), ways)
         }
-        Need::Finish => {
-            let what = say!(
-                "{name} passes, but a few runs find few bugs",
-                "{name} 通过了，但是几次运行找不到多少错误"
-            );
-            let effect = say!(
-                "looks for rare bugs, and says whether the part is done",
-                "查找少见的错误，并判断这一部分是否完成"
-            );
-            (what, ways(&[(&finish, &effect)]) + &step_advice::left_over(position))
-        }
+        Need::Finish => return levels::after_graded_tests(position.part, position.look.as_ref()),
         Need::Nothing => {
             let stress = course::translated(&format!("{MAKE} stress-2 FOR=1h"));
             let effect = say!("keeps testing your Raft", "继续测试你的 Raft");
@@ -227,12 +240,12 @@ fn failure_advice(label: &str, test: &str, progress: &Progress) -> String {
 }
 
 /// Wraps a text after its label, which may be empty.
-fn paragraph(label: &str, text: &str) -> String {
+pub fn paragraph(label: &str, text: &str) -> String {
     wrapped(text, terminal::width().min(100), [&column(label), INDENT]).join("\n") + "\n"
 }
 
 /// Like [`paragraph`], for a command or a path that must stay on one line.
-fn line(label: &str, text: &str) -> String {
+pub fn line(label: &str, text: &str) -> String {
     format!("{}{text}\n", column(label))
 }
 

@@ -323,6 +323,11 @@ impl Progress {
         self.finishes.get(&part.name)
     }
 
+    /// Whether the last finish of a part has passed, on the code as it is now.
+    pub fn is_finished_now(&self, part: &Part) -> bool {
+        self.finish_of(part).is_some_and(|it| it.why_not_done.is_none() && !it.is_old(part))
+    }
+
     /// Forgets the failure of a test, because the command that reproduced it now passes. Whether
     /// the whole test passes is not known yet.
     pub fn forget(folder: &Path, selected: &SelectedTest, run: &Run) {

@@ -7,6 +7,7 @@ pub mod contract;
 pub mod event;
 mod imports;
 pub mod interrupt;
+pub mod load;
 mod long_wait;
 pub mod marks;
 pub mod origin;

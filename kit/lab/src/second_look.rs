@@ -1,22 +1,24 @@
-//! The second look: after a part's graded tests have passed, `lab test` spends a few seconds on the
-//! step tests and on the shortest stages of a finish.
+//! The second look: after a part's graded tests have passed, `lab test` and the watch spend a few
+//! seconds on the step tests and on the shortest stages of a finish.
 //!
 //! What it finds is advice. It begins when the verdict is printed and the JSON is written, and it
-//! changes neither the exit code nor the learner's progress.
+//! changes neither the exit code nor the points.
 //!
 //! It blames no solution that `lab finish` accepts, because it runs only tests and seeds that a
-//! finish runs too. It also drops each failure that may be due to the machine or to chance.
+//! finish runs too. It also drops each failure that may be due to the machine or to chance. A
+//! finding is never repeated from memory: its test runs again, so that its command works.
 
 mod advice;
 mod look;
 mod search;
 mod stages;
 
+pub use advice::why_incomplete;
+pub use look::{Look, inputs_of};
+
 use crate::arguments::TestArguments;
 use crate::exit::{CommandError, Exit};
-use crate::kept_runs;
 use crate::report::console::Console;
-use crate::run::artifacts::Artifacts;
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::{Interrupt, was_interrupted};
 use crate::run::profile::{Profile, is_appeal, is_grading};
@@ -24,19 +26,18 @@ use crate::scenario_files::InvalidFile;
 use crate::select::{SelectedTest, parts_of};
 use crate::session::selected;
 use crate::test::{test, test_selected};
+use crate::{kept_runs, next};
 use course::{Course, Part};
-use look::{Look, inputs_of};
 use search::{Skipped, search};
-use std::path::Path;
 
-/// Runs the selected tests. If all pass, takes a second look at each part that has run completely.
+/// Runs the selected tests. If all pass, takes a second look at each part that has run completely,
+/// and says what to do next.
 pub fn test_and_advise(
     course: &Course,
     arguments: &TestArguments,
     invalid: &[InvalidFile],
 ) -> Result<Exit, CommandError> {
-    // The user of `make sim` has chosen a search already.
-    if arguments.skips_advice || arguments.with_scenarios || is_grading() || is_appeal() {
+    if !follows(arguments) {
         return test(course, arguments, invalid);
     }
     let tests = selected(course, arguments)?;
@@ -48,64 +49,71 @@ pub fn test_and_advise(
     }
     let optimized = Some(Profile::of(arguments, &tests) == Profile::Optimized);
     let common = TestArguments { optimized, ..arguments.clone() };
+    let mut looks = Vec::new();
     for (part, inputs) in parts {
-        match advise(course, part, &inputs, &common) {
-            Ok(look) if !look.has_findings() => continue,
-            // The later parts would mostly show the same bug.
-            Ok(_) => {}
-            Err(why) => print(&advice::skipped(part, &why)),
+        let look = take(course, part, &inputs, &common);
+        // The diagnosis names the next step. The later parts would mostly show the same bug.
+        if look.as_ref().is_some_and(Look::has_findings) {
+            return Ok(exit);
         }
-        break;
+        let is_complete = look.as_ref().is_some_and(|look| look.is_complete);
+        looks.push((part, look));
+        if !is_complete {
+            break;
+        }
     }
+    print(&next::after_test(course, &looks));
     Ok(exit)
+}
+
+/// Whether `lab test` takes a second look. The user of `make sim` has chosen a search already.
+pub fn follows(arguments: &TestArguments) -> bool {
+    !(arguments.skips_advice || arguments.with_scenarios || is_grading() || is_appeal())
 }
 
 fn is_whole(part: &Part, tests: &[SelectedTest]) -> bool {
     tests.iter().filter(|selected| selected.part.name == part.name).count() == part.tests.len()
 }
 
-/// Prints the advice on a part. `inputs` are those with which its graded tests were built.
-fn advise(
-    course: &Course,
-    part: &Part,
-    inputs: &str,
-    common: &TestArguments,
-) -> Result<Look, Skipped> {
-    let target = Cargo::new(&Interrupt::default()).target_directory()?;
-    let earlier = Look::read(&target, part).filter(|look| look.inputs == inputs);
-    if let Some(look) = earlier.filter(Look::has_its_files) {
-        if look.has_findings() || look.is_incomplete {
-            show(part, &look, &target);
-        }
-        return Ok(look);
+/// Takes or continues the look at a part whose graded tests have passed, and prints its result.
+/// `inputs` are those with which the tests were built. Returns `None` if they have changed since.
+pub fn take(course: &Course, part: &Part, inputs: &str, common: &TestArguments) -> Option<Look> {
+    let mut look = Look::with_inputs(part, inputs);
+    let searched = match look.has_passed() {
+        true => Ok(()),
+        false if was_interrupted() => Err(Skipped::Interrupted),
+        false => search(course, part, common, &mut look),
+    };
+    if inputs_of(part) != inputs {
+        print(&advice::skipped(part, &Skipped::Edited));
+        return None;
     }
-    check_is_still_wanted(part, inputs)?;
-    let look = search(course, part, common, &target);
-    check_is_still_wanted(part, inputs)?;
-    let look = Look { inputs: inputs.to_owned(), ..look? };
-    look.write(&target, part);
-    show(part, &look, &target);
-    Ok(look)
+    if let Err(why) = searched {
+        // A check that was cut off leaves nothing but the seeds that have passed.
+        look.steps = Default::default();
+        look.failed_run = None;
+        look.is_complete = false;
+        print(&advice::skipped(part, &why));
+    } else {
+        print(&advice::of(course, part, &look, common.is_stage));
+        refer_to_finding(&look);
+    }
+    look.write(part);
+    Some(look)
 }
 
-/// Prints the advice. Commands without arguments then refer to its finding.
-fn show(part: &Part, look: &Look, target: &Path) {
-    print(&advice::of(part, look));
-    let Ok(artifacts) = Artifacts::open(target) else { return };
+/// Makes commands without arguments refer to the finding. If this fails, they take an earlier one.
+fn refer_to_finding(look: &Look) {
+    if !look.has_findings() {
+        return;
+    }
+    let Ok(artifacts) = Cargo::new(&Interrupt::default()).open_artifacts() else { return };
     let kept = look.failed_run.as_ref().and_then(|run| run.files.as_ref());
-    // If this fails, those commands take an earlier failure.
     let _ = match (kept, &look.steps.failed) {
         (Some(kept), _) => artifacts.point_latest_at(kept),
         (None, Some(step)) => kept_runs::set_advised_step(&artifacts, step),
         (None, None) => Ok(()),
     };
-}
-
-fn check_is_still_wanted(part: &Part, inputs: &str) -> Result<(), Skipped> {
-    if was_interrupted() {
-        return Err(Skipped::Interrupted);
-    }
-    if inputs_of(part) == inputs { Ok(()) } else { Err(Skipped::Edited) }
 }
 
 fn print(text: &str) {

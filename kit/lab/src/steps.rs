@@ -30,7 +30,11 @@ pub enum Verdict {
     WaitsFor(usize),
     /// The step has open tasks, so its unit tests have not run.
     Open,
+    /// Only comments are left of the step's tasks. This is the first unit test that fails, if any.
+    Commented(Option<UnitFailure>),
     Fails(UnitFailure),
+    /// No unit test fails, but this one was stopped before its result.
+    Stopped(UnitFailure),
     /// No unit test fails, but this graded test has failed or has not run.
     NeedsGraded(String),
 }
@@ -70,8 +74,13 @@ pub fn judge(
 ) -> Vec<Verdict> {
     let mut verdicts = Vec::new();
     for step in steps {
-        let mut verdict =
-            if step.tasks.is_empty() { verdict_on(steps, run(step)) } else { Verdict::Open };
+        let tested = step.can_be_tested().then(|| verdict_on(steps, run(step)));
+        let mut verdict = match tested {
+            Some(verdict) if step.tasks.is_empty() => verdict,
+            Some(Verdict::Passes(_)) => Verdict::Commented(None),
+            Some(Verdict::Fails(failure)) => Verdict::Commented(Some(failure)),
+            _ => Verdict::Open,
+        };
         if let Some(progress) = graded {
             let add = |verdict, test| with_graded_test(verdict, test, progress, steps);
             verdict = step.row.tests.iter().map(String::as_str).fold(verdict, add);
@@ -85,9 +94,16 @@ pub fn judge(
     verdicts
 }
 
+impl Step {
+    /// Whether all its open tasks are comments, which a learner may forget to delete.
+    pub fn can_be_tested(&self) -> bool {
+        self.tasks.iter().all(|task| task.is_comment)
+    }
+}
+
 impl Verdict {
     pub fn needs_work(&self) -> bool {
-        matches!(self, Verdict::Open | Verdict::Fails(_) | Verdict::NeedsGraded(_))
+        !matches!(self, Verdict::Passes(_) | Verdict::Untested | Verdict::WaitsFor(_))
     }
 }
 
@@ -122,6 +138,7 @@ fn verdict_on(steps: &[Step], mut results: Vec<Option<UnitFailure>>) -> Verdict 
         let is_reached = |task: &Task| failure.has_reached(task);
         match steps.iter().find(|it| it.tasks.iter().any(is_reached)) {
             Some(later) => verdict = Verdict::WaitsFor(later.row.number),
+            None if failure.stop.is_some() => return Verdict::Stopped(failure),
             None => return Verdict::Fails(failure),
         }
     }

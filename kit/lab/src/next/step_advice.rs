@@ -1,6 +1,6 @@
 //! Describes the progress through the steps of a part, and the step that needs work.
 
-use super::{line, paragraph};
+use super::{line, paragraph, ways};
 use crate::guide::{Page, title_of_step, words_of_step};
 use crate::language::{language_of_user, say};
 use crate::position::{Need, Position, Steps, note_on_own_threads};
@@ -41,7 +41,8 @@ pub fn progress(position: &Position) -> String {
             Verdict::Untested => say!("no unit test", "没有单元测试"),
             Verdict::NeedsGraded(_) => say!("not passed", "还没有通过"),
             Verdict::WaitsFor(later) => say!("needs step {later}", "需要第 {later} 步"),
-            Verdict::Open => say!("open", "未完成"),
+            Verdict::Open | Verdict::Commented(_) => say!("open", "未完成"),
+            Verdict::Stopped(_) => say!("no result", "没有结果"),
             Verdict::Fails(_) => say!("FAILS", "失败"),
         };
         let title = title_of_step(page.as_ref(), &step.row);
@@ -57,7 +58,7 @@ pub fn describe(steps: &Steps, number: usize) -> String {
     let mut text = paragraph("next", &headline(part, number, page));
     let step = &all[number - 1];
     // In an older tree, a first step may have neither a task nor a test.
-    let is_first = matches!(verdicts[..], [Verdict::Open] | [Verdict::Untested, Verdict::Open]);
+    let is_first = !step.tasks.is_empty() && matches!(verdicts[..], [_] | [Verdict::Untested, _]);
     if is_first && let Some(introduction) = page.and_then(|page| page.introduction("steps")) {
         text += &(paragraph("", &introduction) + "\n");
     }
@@ -76,8 +77,23 @@ pub fn describe(steps: &Steps, number: usize) -> String {
             note.map_or(String::new(), |note| paragraph("note", note))
                 + &describe_failure(part, number, failure)
         }
+        Verdict::Stopped(test) => {
+            let runs = say!("runs its tests again", "重新运行它的测试");
+            paragraph("test", &failed_step::stopped(&part.name, number, test))
+                + &ways(&[(&failed_step::command(number, test), &runs)])
+        }
+        Verdict::Commented(failure) => tasks(&step.tasks) + &tests_beside_comments(number, failure),
         _ => tasks(&step.tasks),
     }
+}
+
+/// The learner may not have begun such a step, so a test that fails gets no diagnosis yet.
+fn tests_beside_comments(number: usize, failure: &Option<UnitFailure>) -> String {
+    let text = match failure.as_ref().map(|failure| failed_step::command(number, failure)) {
+        None => say!("the unit tests of this step pass", "这一步的单元测试已经通过"),
+        Some(command) => say!("not passed yet: {command}", "还没有通过：{command}"),
+    };
+    line("test", &text)
 }
 
 /// Names the sections of the guide that explain a step, or the rule of its failed test.

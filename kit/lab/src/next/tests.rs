@@ -12,7 +12,7 @@ use std::slice::from_ref;
 
 fn overview(course: &Course, progress: &Progress, open: &[Task]) -> String {
     let position = Position::stored(course, first_not_done(course, progress, open), progress, open);
-    super::overview(course, &position, progress, open)
+    super::overview(course, &position, progress, open, "")
 }
 
 /// Returns the progress after runs in which every test passed, except `failing`.
@@ -46,14 +46,11 @@ fn progress(course: &Course, name: &str, failing: Option<&str>) -> Progress {
 fn a_part_is_done_only_after_many_seeds_and_real_threads() {
     let (course, folder) = (sample::course(), TempDirectory::new("next-confirmed"));
     let after = |run, failing| overview(&course, &note(&course, &folder, run, failing), &[]);
-    assert!(after((Mode::Sim, 1), None).contains("  make finish-2A "));
-    assert!(after((Mode::Sim, 100), None).contains("  make finish-2A "));
+    assert!(after((Mode::Sim, 1), None).contains("[ ] finished\n"));
+    assert!(after((Mode::Sim, 100), None).contains("[ ] finished\n"));
     assert!(after((Mode::Os, 1), None).contains("everything is done"));
     assert!(after((Mode::Sim, 1), Some("many_2a")).contains("fix many_2a"));
-    assert!(
-        after((Mode::Sim, 1), None).contains("  make finish-2A "),
-        "a failure resets the count"
-    );
+    assert!(after((Mode::Sim, 1), None).contains("[ ] finished\n"), "a failure resets the count");
 }
 
 #[test]
@@ -116,7 +113,7 @@ fn the_result_of_finish_decides_and_gets_old() {
     let code = code_of(part);
     let failed = after(&code, Some("the hunt failed"));
     assert!(!failed.starts_with("done"), "{failed}");
-    assert!(failed.contains("  make finish-2A "), "{failed}");
+    assert!(failed.contains("[ ] finished\n"), "{failed}");
     assert!(after(&code, None).starts_with("done  2A\n"));
     let old = after("other code", None);
     assert!(old.contains("done  2A (on older code)\n") && old.contains("\nnext  2B"), "{old}");
@@ -130,7 +127,8 @@ fn steps_without_a_task_or_a_test_are_shown_as_in_an_older_tree() {
     let course = Course::load();
     let (part, _) = course.test("silent_server_given_up_5a").expect("the course has this test");
     let screen = |progress: &Progress, open: &[Task]| {
-        super::overview(&course, &Position::stored(&course, part, progress, open), progress, open)
+        let position = Position::stored(&course, part, progress, open);
+        super::overview(&course, &position, progress, open, "")
     };
     let task = Task { part: part.name.clone(), names: vec!["offer".into()], ..Task::default() };
     let position = Position::stored(&course, part, &Progress::default(), &[task]);

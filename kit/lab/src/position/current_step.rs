@@ -49,6 +49,9 @@ pub fn failure_in_step(part: &Part, number: usize) -> Result<Option<UnitFailure>
     }
     let open = open(root());
     let (steps, _) = with_tasks(part, &open);
+    if !steps[number - 1].tasks.is_empty() {
+        return Ok(None);
+    }
     let interrupt = Interrupt::watch()?;
     let mut verdicts = judge(&steps[number - 1..number], None, |_| {
         // Code that does not compile still gets the hints of the step.

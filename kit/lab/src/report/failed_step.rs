@@ -2,7 +2,7 @@
 
 use super::diagnosis::{Diagnosis, Label, Reason, Section};
 use crate::language::say;
-use crate::run::unit_tests::{FailedStep, StepMessage, UnitFailure};
+use crate::run::unit_tests::{FailedStep, REAL_TIME, StepMessage, Stop, UnitFailure};
 use crate::text::printable_up_to;
 use course::{MAKE, edition};
 
@@ -69,6 +69,26 @@ pub fn add_to(diagnosis: &mut Diagnosis, step: &FailedStep) {
         let text = say!("{failed} too: \"{claim}\"", "另外，{failed}：\"{claim}\"");
         diagnosis.remark(Label::Step, text);
     }
+}
+
+/// Says why a test of a step has no result.
+pub fn stopped(part: &str, number: usize, failure: &UnitFailure) -> String {
+    let seconds = REAL_TIME.as_secs();
+    let why = match failure.stop {
+        Some(Stop::BusyMachine) => say!(
+            "was stopped after {seconds} s, because the machine was busy",
+            "在 {seconds} 秒后被停止，因为机器繁忙"
+        ),
+        Some(Stop::LongWait) => say!(
+            "was stopped after {seconds} s. If that happens again on an idle machine, it waits for \
+             something that never comes",
+            "在 {seconds} 秒后被停止。如果在空闲的机器上仍然如此，说明它在等一件永远不会发生的事"
+        ),
+        Some(Stop::Outside) | None => {
+            say!("could not start, or another program ended it", "无法启动，或者被别的程序结束了")
+        }
+    };
+    say!("a unit test of {part}, step {number} {why}", "{part} 第 {number} 步的一个单元测试{why}")
 }
 
 fn fails(part: &str, number: usize) -> String {

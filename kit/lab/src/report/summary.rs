@@ -1,14 +1,11 @@
 //! The output for a whole invocation: what the figures mean, the notes, the points and the last
 //! lines.
 
-use crate::arguments::SEEDS;
 use crate::report::color::Colors;
 use crate::run::results::{Results, Score, TestResults};
 use crate::select::SelectedTest;
 use crate::text::{counted, printable, wrapped};
-use course::{
-    Course, MAKE, MissingFact, Mode, NoteId, Part, Run, RunVerdict, SortedMap, SortedSet,
-};
+use course::{Course, MAKE, MissingFact, NoteId, Part, Run, RunVerdict, SortedMap, SortedSet};
 use std::fmt::Write;
 use std::time::Duration;
 
@@ -167,16 +164,6 @@ pub fn finish(results: &Results, course: &Course) -> String {
     }
     let targets = make_targets(&parts, course).replace(' ', " finish-");
     format!("finish  {MAKE} finish-{targets} also looks for the bugs that these tests miss\n")
-}
-
-/// Like [`finish`], but suggests many seeds after a simulation with only one.
-pub fn sim(results: &Results, course: &Course) -> String {
-    let parts: Vec<&Part> = passed_parts(results).filter(|part| !part.is_beyond()).collect();
-    if parts.is_empty() || results.modes() != [Mode::Sim] || results.has_many_seeds() {
-        return String::new();
-    }
-    let targets = make_targets(&parts, course).replace(' ', " sim-");
-    format!("sim     {MAKE} sim-{targets} tries {SEEDS} seeds, because one finds few bugs\n")
 }
 
 /// Returns the parts that were run completely, if all tests passed.

@@ -9,8 +9,10 @@ use crate::exit::CommandError;
 use crate::run::artifacts::Artifacts;
 use crate::run::cargo::{Cargo, Executable};
 use crate::run::interrupt::Interrupt;
+use crate::run::load::is_machine_busy;
 use crate::sources::sources;
-use course::limit_resources;
+use course::{KillReason, ProcessExit, limit_resources};
+use labos::signal::{self, SIGHUP, SIGINT, SIGKILL, SIGTERM};
 use serde::{Deserialize, Serialize};
 use std::fs;
 use std::process::Command;
@@ -19,8 +21,8 @@ use std::time::Duration;
 /// The CPU time of a test. The tests of the steps need a few milliseconds.
 const CPU_TIME: Duration = Duration::from_secs(2);
 
-/// The real time of a test that waits without using the CPU.
-const REAL_TIME: Duration = Duration::from_secs(30);
+/// The real time of a test that gets no CPU, or waits. A test that reaches it has no result.
+pub const REAL_TIME: Duration = Duration::from_secs(30);
 
 /// The address space of a test, of which its threads reserve much more than they use.
 const MEMORY_MIB: u64 = 4096;
@@ -44,6 +46,27 @@ pub struct UnitFailure {
     pub output: String,
     /// The last lines that the learner's code printed before that.
     pub printed: Vec<String>,
+    /// With this, the test has not failed, but has no result.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stop: Option<Stop>,
+}
+
+/// Why a test has no result.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Stop {
+    /// It has reached [`REAL_TIME`] on a busy machine.
+    BusyMachine,
+    /// It has reached [`REAL_TIME`], although the machine was not busy at the end.
+    LongWait,
+    /// It could not start, or a signal from outside has ended it.
+    Outside,
+}
+
+/// How the program of the tests has ended.
+struct Ended {
+    has_passed: bool,
+    stop: Option<Stop>,
+    output: String,
 }
 
 /// A step of the guide whose unit test fails.
@@ -96,7 +119,7 @@ impl<'i> UnitTests<'i> {
             names: Vec::new(),
             interrupt,
         };
-        let (has_listed, list) = tests.run_program(&["--list"]);
+        let Ended { has_passed: has_listed, output: list, .. } = tests.run_program(&["--list"]);
         if !has_listed && interrupt.signal().is_none() {
             let problem = format!("cannot list the unit tests of {package}: {}", list.trim_end());
             return Err(CommandError::kit_fault(problem));
@@ -110,31 +133,60 @@ impl<'i> UnitTests<'i> {
     }
 
     /// Runs the tests whose names begin with `prefix`. Returns `None` for each test that passes.
-    /// A test that passes only because it does not apply is left out.
+    /// A test that passes only because it does not apply is left out. No test follows one that was
+    /// stopped, because each might take as long.
     pub fn run(&self, prefix: &str) -> Vec<Option<UnitFailure>> {
-        let run = |test: &String| {
-            let (has_passed, output) = self.run_program(&["--exact", test, "--nocapture"]);
-            let is_skipped = has_passed && output.contains(DOES_NOT_APPLY);
-            let failure = (!has_passed).then(|| UnitFailure {
+        let mut results = Vec::new();
+        for test in self.names.iter().filter(|name| name.starts_with(prefix)) {
+            let Ended { has_passed, stop, output } =
+                self.run_program(&["--exact", test, "--nocapture"]);
+            if has_passed && output.contains(DOES_NOT_APPLY) {
+                continue;
+            }
+            results.push((!has_passed).then(|| UnitFailure {
                 package: self.package.clone(),
                 test: test.clone(),
-                output: failure_in(&output),
+                output: if stop.is_some() { String::new() } else { failure_in(&output) },
                 printed: printed_in(&output, test),
-            });
-            (!is_skipped).then_some(failure)
-        };
-        self.names.iter().filter(|name| name.starts_with(prefix)).filter_map(run).collect()
+                stop,
+            }));
+            if stop.is_some() {
+                break;
+            }
+        }
+        results
     }
 
-    fn run_program(&self, arguments: &[&str]) -> (bool, String) {
+    fn run_program(&self, arguments: &[&str]) -> Ended {
         let mut command = Command::new(&self.program.file);
         command.args(arguments).current_dir(&self.program.directory).env("RUST_BACKTRACE", "0");
         limit_resources(&mut command, CPU_TIME, MEMORY_MIB, FILE_MIB);
+        let not_started = |output| Ended { has_passed: false, stop: Some(Stop::Outside), output };
         match self.interrupt.supervisor.run(command, REAL_TIME) {
-            Ok(Some((exit, output))) => (exit.status.success(), output),
-            Ok(None) => (false, String::new()),
-            Err(error) => (false, format!("panicked at its start: {error}")),
+            Ok(Some((exit, output))) => Ended {
+                has_passed: exit.status.success(),
+                stop: why_stopped(&exit, is_machine_busy),
+                output,
+            },
+            Ok(None) => not_started(String::new()),
+            Err(error) => not_started(error.to_string()),
         }
+    }
+}
+
+/// Returns `None` if the test has a result. Only the test's own work can make it fail.
+fn why_stopped(exit: &ProcessExit, is_busy: impl Fn() -> bool) -> Option<Stop> {
+    // The system kills a test at its limit, and may report a little less CPU time than that.
+    let has_used_up_cpu = exit.cpu >= CPU_TIME * 9 / 10;
+    if exit.status.success() || has_used_up_cpu {
+        return None;
+    }
+    match (exit.killed, signal::that_ended(exit.status)) {
+        (Some(KillReason::Overdue), _) if is_busy() => Some(Stop::BusyMachine),
+        (Some(KillReason::Overdue), _) => Some(Stop::LongWait),
+        (Some(KillReason::Stopped), _) => Some(Stop::Outside),
+        (None, Some(SIGHUP | SIGINT | SIGKILL | SIGTERM)) => Some(Stop::Outside),
+        (None, _) => None,
     }
 }
 
@@ -215,4 +267,22 @@ fn tests_run_in_the_order_of_their_source() {
     let mut names = ["steps::step_1_a", "steps::step_1_a_b", "steps::step_1_c"].map(String::from);
     sort_as_written(&mut names, "fn step_1_c() {} fn step_1_a_b() {} fn step_1_a() {}");
     assert_eq!(names, ["steps::step_1_c", "steps::step_1_a_b", "steps::step_1_a"]);
+}
+
+#[cfg(unix)]
+#[test]
+fn the_clock_stops_a_test_and_only_its_cpu_time_fails_it() {
+    use std::os::unix::process::ExitStatusExt;
+    let why = |signal, killed, cpu_millis, is_busy| {
+        let status = std::process::ExitStatus::from_raw(signal);
+        let cpu = Duration::from_millis(cpu_millis);
+        why_stopped(&ProcessExit { status, killed, cpu, ..ProcessExit::default() }, || is_busy)
+    };
+    let overdue = Some(KillReason::Overdue);
+    assert_eq!(why(SIGKILL, overdue, 300, true), Some(Stop::BusyMachine));
+    assert_eq!(why(SIGKILL, overdue, 3, false), Some(Stop::LongWait));
+    assert_eq!(why(SIGKILL, None, 300, false), Some(Stop::Outside));
+    assert_eq!(why(SIGKILL, None, 1990, true), None, "an endless loop");
+    assert_eq!(why(SIGKILL, overdue, 9000, true), None, "on a system without a limit on CPU time");
+    assert_eq!(why(signal::SIGABRT, None, 3, true), None, "an endless recursion");
 }

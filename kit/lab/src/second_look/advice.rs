@@ -1,77 +1,150 @@
 //! Puts a second look into words, which must not read like a verdict.
 
-use super::look::Look;
-use super::search::Skipped;
+use super::look::{Look, Stop};
+use super::search::{MAX_TIME_OF_STAGE, Skipped};
+use crate::language::say;
+use crate::next::{line, paragraph};
 use crate::report::color::Colors;
 use crate::report::diagnosis::Diagnosis;
 use crate::report::{failed_step, terminal};
+use crate::run::unit_tests::FailedStep;
 use crate::text::{counted, printable, wrapped};
-use course::{MAKE, Part};
+use course::{Course, MAKE, Part, PartKey, edition};
 
 /// Scripts search the output for these words, and a solution's own message may contain them.
 const VERDICTS: [&str; 5] = ["FAILED", "FAIL", "PASSED", "PASS", "Passed"];
 
-pub fn of(part: &Part, look: &Look) -> String {
+/// In the watch, the line with the keys follows the advice.
+pub fn of(course: &Course, part: &Part, look: &Look, is_in_watch: bool) -> String {
     let diagnosis = match (&look.failed_run, &look.steps.failed) {
         (Some(run), _) => run.diagnosis.clone(),
         (None, Some(step)) => failed_step::diagnose(&step.part, step.number, &step.failure),
-        (None, None) => return without_findings(part, look),
+        (None, None) => return without_verdicts(without_findings(course, part, look)),
     };
     let name = &part.name;
-    let heading = format!("a second look at {name} found a problem; the result above stays");
-    let heading = paragraph("advice  ", &heading);
+    let heading = say!(
+        "the second look at {name} found a problem; the result above stays",
+        "{name} 的复查发现了一个问题；上面的结果不变"
+    );
+    let heading = wrapped(&heading, terminal::width(), ["advice  ", "        "]).join("\n") + "\n";
     let screen = terminal::screen_of_failure().above(&heading);
+    let screen = screen.above(if is_in_watch { "\n" } else { "" });
     let text = Diagnosis { is_warning: true, ..diagnosis }.draw(Colors::for_stdout(), screen);
     without_verdicts(format!("\n{heading}{text}"))
 }
 
 pub fn skipped(part: &Part, why: &Skipped) -> String {
     let reason = match why {
-        Skipped::Interrupted => "you interrupted it",
-        Skipped::Edited => "the code has changed since the tests began",
-        Skipped::OtherTests => "another command is running tests",
-        Skipped::Error(message) => &format!("of an error: {}", printable(message)),
+        Skipped::Interrupted => say!("you interrupted it", "你中断了它"),
+        Skipped::Edited => {
+            say!("the code has changed since the tests began", "测试开始之后代码有改动")
+        }
+        Skipped::OtherTests => say!("another command is running tests", "另一条命令正在运行测试"),
+        Skipped::Error(message) => {
+            let message = printable(message);
+            say!("of an error: {message}", "出现了错误：{message}")
+        }
     };
-    let text = format!("skipped the second look at {}, because {reason}", part.name);
-    // The terminal has echoed Ctrl-C at the start of this line.
-    let gap = if matches!(why, Skipped::Interrupted) { "\n" } else { "" };
-    gap.to_owned() + &without_verdicts(paragraph("extra   ", &text))
+    let name = &part.name;
+    let text = say!(
+        "skipped the second look at {name}, because {reason}",
+        "跳过了 {name} 的复查，因为{reason}"
+    );
+    without_verdicts(paragraph("note", &text))
 }
 
-fn without_findings(part: &Part, look: &Look) -> String {
+/// Says that a look without findings is incomplete, and why if that is known.
+pub fn why_incomplete(part: &Part, look: &Look) -> String {
+    let name = &part.name;
+    let seconds = MAX_TIME_OF_STAGE.as_secs();
+    let reason = match (&look.steps.stopped, &look.stop) {
+        (Some(FailedStep { part, number, failure, .. }), _) => {
+            failed_step::stopped(part, *number, failure)
+        }
+        (None, Some(Stop::BusyMachine)) => say!("the machine was busy", "机器繁忙"),
+        (None, Some(Stop::Time)) => {
+            say!("it was stopped after {seconds} s", "它在 {seconds} 秒后被停止")
+        }
+        (None, Some(Stop::Fault(what))) => printable(what).into_owned(),
+        (None, Some(Stop::TurnedOff) | None) => say!("it was skipped", "它被跳过了"),
+    };
+    say!("the second look at {name} is incomplete: {reason}", "{name} 的复查没有做完：{reason}")
+}
+
+fn without_findings(course: &Course, part: &Part, look: &Look) -> String {
+    if !look.is_complete {
+        return paragraph("note", &why_incomplete(part, look));
+    }
+    let mut scenarios = 0;
+    let mut runs_beyond = 0;
+    for (test, seeds) in &look.passed {
+        let is_hunt = course.test(test).is_some_and(|(part, _)| part.is_hunt());
+        *(if is_hunt { &mut scenarios } else { &mut runs_beyond }) += seeds.count() as usize;
+    }
+    let steps = look.steps.passed;
     let checks = [
-        (look.steps.passed, "step test", ""),
-        (look.scenarios, "scenario", ""),
-        (look.runs_beyond, "run", " of tests beyond the course"),
+        (steps, counted(steps, "step test"), "个步骤测试"),
+        (scenarios, counted(scenarios, "scenario"), "个场景"),
+        (runs_beyond, counted(runs_beyond, "run") + " of tests beyond the course", "次课外测试"),
     ];
     let mut tried = Vec::new();
-    for (count, noun, rest) in checks {
-        if count > 0 {
-            tried.push(counted(count, noun) + rest);
-        }
+    for (count, english, chinese) in checks.into_iter().filter(|check| check.0 > 0) {
+        tried.push(say!("{english}", "{count} {chinese}"));
     }
     let name = &part.name;
-    let mut text = if look.is_incomplete {
-        format!(
-            "the second look at {name} is incomplete, because some runs took too long or had no \
-             clear result; {MAKE} finish-{name} runs them all"
-        )
-    } else if tried.is_empty() {
-        format!("a second look at {name} had no checks to run")
-    } else {
-        format!("a second look at {name} found no problems ({})", tried.join(", "))
+    let text = match tried.join(&say!(", ", "，")).as_str() {
+        "" => say!("the second look at {name} had no checks to run", "{name} 的复查没有可做的检查"),
+        tried => say!(
+            "the second look at {name} found no problems ({tried})",
+            "{name} 的复查没有发现问题（{tried}）"
+        ),
     };
-    if look.is_of_reference {
-        text += "; in a clone, its other checks run only on uncommitted edits";
-    }
-    if look.steps.are_not_built {
-        text += "; the step tests could not be built";
-    }
-    paragraph("extra   ", &text)
+    let mut notes = vec![text];
+    notes.extend(omissions(look));
+    let stronger = stronger_search(course, part, scenarios).map(|text| line("note", &text));
+    paragraph("note", &notes.join(&say!("; ", "；"))) + &stronger.unwrap_or_default()
 }
 
-fn paragraph(label: &str, text: &str) -> String {
-    wrapped(text, terminal::width(), [label, "        "]).join("\n") + "\n"
+/// Lists the checks that a complete look has not run.
+fn omissions(look: &Look) -> Vec<String> {
+    let mut notes = Vec::new();
+    if look.is_of_reference {
+        notes.push(say!(
+            "in a clone, its other checks run only on uncommitted edits",
+            "在克隆里，其余的检查只针对还没有提交的修改"
+        ));
+    }
+    if look.steps.are_not_built {
+        notes.push(say!("the step tests could not be built", "步骤测试无法编译"));
+    }
+    for (part, number) in &look.steps.skipped {
+        notes.push(say!(
+            "it skipped {part}, step {number}, which has an open task",
+            "它跳过了 {part} 第 {number} 步，因为那里有未完成的任务"
+        ));
+    }
+    for test in &look.left_out {
+        notes.push(say!(
+            "it left out {test} after a run that had no clear result",
+            "{test} 有一次运行没有明确的结果，所以没有继续运行它"
+        ));
+    }
+    notes
+}
+
+/// Names the command that finds more, if the look finds little in this part. In 5A, it finds no bug
+/// of the zoo that the graded tests miss (docs/zoo.md).
+fn stronger_search(course: &Course, part: &Part, scenarios: usize) -> Option<String> {
+    let target = match course.hunt(part) {
+        Some(_) if scenarios > 0 && part.key != PartKey::MEMBERS => return None,
+        Some(hunt) => hunt.name.clone(),
+        None => format!("sim-{}", part.name),
+    };
+    let command = format!("{MAKE} {target}{}", edition().setting());
+    Some(say!(
+        "it finds few bugs in this part; {command} finds more",
+        "复查在这一部分能找到的错误很少，{command} 能找到更多"
+    ))
 }
 
 fn without_verdicts(text: String) -> String {

@@ -1,28 +1,38 @@
-//! The result of a second look. It is kept beside the build, so that a loop of tests looks only
-//! once. If the file is lost or unreadable, the next pass looks again.
+//! What is known about the second look at a part. It is kept beside the build from the moment when
+//! the graded tests pass, so that the next command can continue it. If the file is lost or
+//! unreadable, the next pass looks again.
 
 use crate::report::diagnosis::Diagnosis;
+use crate::run::cargo::Cargo;
+use crate::run::interrupt::Interrupt;
+use crate::run::ranges::Ranges;
 use crate::run::reproduce::seed_settings;
-use crate::sources::code_of;
+use crate::sources::{code_of, code_version};
 use crate::steps::TestedSteps;
-use course::{Part, edition};
+use course::{Part, edition, root};
 use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
+
+/// The folders with the tests, and with the code that runs them.
+const FOLDERS_OF_TESTS: [&str; 3] = ["tests", "editions", "kit"];
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct Look {
-    pub inputs: String,
+    inputs: String,
     /// Whether only the checks that need no compiler have run.
     pub is_of_reference: bool,
     pub steps: TestedSteps,
-    /// How many scenarios of the hunt have passed.
-    pub scenarios: usize,
-    /// How many runs of the tests beyond the course have passed.
-    pub runs_beyond: usize,
+    /// The seeds with which each test has passed.
+    pub passed: BTreeMap<String, Ranges>,
+    /// The tests that get no further seeds, because a run has neither passed nor clearly failed.
+    pub left_out: BTreeSet<String>,
     pub failed_run: Option<FailedRun>,
-    /// Whether some simulations have not run, or have ended without a certain result.
-    pub is_incomplete: bool,
+    /// Why the simulations were stopped last.
+    pub stop: Option<Stop>,
+    /// Whether all checks have had their turn.
+    pub is_complete: bool,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -34,31 +44,71 @@ pub struct FailedRun {
     pub files: Option<PathBuf>,
 }
 
-/// Identifies the code and the settings on which a look depends.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub enum Stop {
+    /// The time was up, and the machine was busy.
+    BusyMachine,
+    /// The time was up on a machine that is slow, or with code that is.
+    Time,
+    /// The user has turned the look off.
+    TurnedOff,
+    /// A simulation could not run, for this reason.
+    Fault(String),
+}
+
+/// Identifies the code, the tests and the settings on which a look depends.
 pub fn inputs_of(part: &Part) -> String {
-    code_of(part) + &seed_settings()
+    let hash = |folder| code_version::hash(&root().join(folder)).unwrap_or_default();
+    format!("{} {}{}", code_of(part), FOLDERS_OF_TESTS.map(hash).join(" "), seed_settings())
 }
 
 impl Look {
+    /// Returns `None` unless the part's graded tests have passed on the present code.
+    pub fn current(part: &Part) -> Option<Look> {
+        Look::read(part).filter(|look| look.inputs == inputs_of(part))
+    }
+
+    /// Returns the earlier look with these inputs, or else one that has not begun.
+    pub(super) fn with_inputs(part: &Part, inputs: &str) -> Look {
+        let earlier = Look::read(part).filter(|look| look.inputs == inputs);
+        earlier.unwrap_or_else(|| Look { inputs: inputs.to_owned(), ..Look::default() })
+    }
+
+    /// Stands for the look that the watch leaves out with `ADVICE=0`. It is never stored.
+    pub fn turned_off() -> Look {
+        Look { stop: Some(Stop::TurnedOff), ..Look::default() }
+    }
+
+    /// Whether the learner can only go on with a finish.
+    pub fn leaves_only_finish(&self) -> bool {
+        self.has_passed() || self.stop == Some(Stop::TurnedOff)
+    }
+
     pub fn has_findings(&self) -> bool {
         self.steps.failed.is_some() || self.failed_run.is_some()
     }
 
-    /// Whether commands can still show the run that this look has found, if it has found one.
-    pub fn has_its_files(&self) -> bool {
-        self.failed_run.iter().flat_map(|run| &run.files).all(|folder| folder.is_dir())
+    pub fn has_passed(&self) -> bool {
+        self.is_complete && !self.has_findings()
     }
 
-    pub fn read(target: &Path, part: &Part) -> Option<Look> {
-        serde_json::from_slice(&fs::read(file(target, part)).ok()?).ok()
+    /// Whether a test still needs some of its first `seeds`.
+    pub(super) fn lacks_seeds(&self, test: &str, seeds: u32) -> bool {
+        let has_all = |passed: &Ranges| passed.gaps_within(0..seeds.into()).is_empty();
+        !self.left_out.contains(test) && !self.passed.get(test).is_some_and(has_all)
     }
 
-    pub fn write(&self, target: &Path, part: &Part) {
+    fn read(part: &Part) -> Option<Look> {
+        serde_json::from_slice(&fs::read(file(part)?).ok()?).ok()
+    }
+
+    pub(super) fn write(&self, part: &Part) {
         let text = serde_json::to_vec(self).expect("a look has only texts and numbers");
-        let _ = fs::write(file(target, part), text);
+        let _ = file(part).map(|file| fs::write(file, text));
     }
 }
 
-fn file(target: &Path, part: &Part) -> PathBuf {
-    target.join(format!("debug/second-look-{}-{}.json", edition().name(), part.name))
+fn file(part: &Part) -> Option<PathBuf> {
+    let target = Cargo::new(&Interrupt::default()).target_directory().ok()?;
+    Some(target.join(format!("debug/second-look-{}-{}.json", edition().name(), part.name)))
 }

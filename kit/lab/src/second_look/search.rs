@@ -1,31 +1,34 @@
 //! Runs the checks of a second look, and gives way to tests on real threads.
 
-use super::look::{FailedRun, Look};
+use super::look::{FailedRun, Look, Stop};
 use super::stages;
 use crate::arguments::TestArguments;
 use crate::diagnose::Inquiry;
 use crate::exit::CommandError;
+use crate::language::say;
 use crate::report::failure::Failure;
+use crate::report::status::Status;
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::Interrupt;
+use crate::run::load::is_machine_busy;
 use crate::run::reproduce::command_to_simulate;
-use crate::run::results::Results;
+use crate::run::results::{Results, TestResults};
 use crate::run::runner::Runner;
 use crate::run::simulate::is_at_limit;
 use crate::run::turns::{are_real_threads_running, claim_second_look};
-use crate::run::unit_tests::FailedStep;
 use crate::select::SelectedTest;
-use crate::session::{BuildOutput, RunLoop, Session, selected};
+use crate::session::{RunLoop, Session, selected};
 use crate::sources::is_unedited_reference;
 use crate::steps::test_steps;
 use course::{CauseId, Course, Mode, Part, Run, RunVerdict, Seeds};
-use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// A stage is stopped after this time. It takes a few seconds, unless the code is very slow.
-const MAX_TIME_OF_STAGE: Duration = Duration::from_secs(15);
+/// A stage takes a few seconds, unless the code is slow or the machine is busy. The first command
+/// stops it after this time, and the next one plays the remaining seeds however long they take.
+pub const MAX_TIME_OF_STAGE: Duration = Duration::from_secs(15);
 
 /// How often to check whether another command has started tests on real threads.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -50,102 +53,169 @@ impl From<CommandError> for Skipped {
     }
 }
 
+/// Runs the checks that a look lacks, and repeats its finding.
 pub fn search(
     course: &Course,
     part: &Part,
     common: &TestArguments,
-    target: &Path,
-) -> Result<Look, Skipped> {
+    look: &mut Look,
+) -> Result<(), Skipped> {
+    let target = &Cargo::new(&Interrupt::default()).target_directory()?;
     let _claim = claim_second_look(target).ok_or(Skipped::OtherTests)?;
     if are_real_threads_running(target) {
         return Err(Skipped::OtherTests);
     }
-    let interrupt = &Interrupt::watch().map_err(CommandError::from)?;
-    eprintln!("Taking a second look at {}. Ctrl-C or the argument ADVICE=0 skips it.", part.name);
+    let search = &Search {
+        interrupt: Interrupt::watch().map_err(CommandError::from)?,
+        has_given_way: AtomicBool::new(false),
+        has_deadline: !matches!(look.stop, Some(Stop::BusyMachine | Stop::Time)),
+    };
+    let name = &part.name;
+    let _status = Status::announce(&say!(
+        "Taking a second look at {name}. Ctrl-C or the argument ADVICE=0 skips it.",
+        "正在复查 {name}。按 Ctrl-C 或者加上参数 ADVICE=0 可以跳过。"
+    ));
     thread::scope(|scope| {
         let (sender, receiver) = channel();
-        scope.spawn(move || sender.send(run_checks(course, part, common, interrupt)).is_ok());
-        let mut has_given_way = false;
+        scope.spawn(move || sender.send(search.run_checks(course, part, common, look)).is_ok());
         loop {
             match receiver.recv_timeout(POLL_INTERVAL) {
-                Ok(_) if has_given_way => return Err(Skipped::OtherTests),
-                Ok(look) => return Ok(look?),
+                Ok(_) if search.interrupt.signal().is_some() => return Err(Skipped::Interrupted),
+                Ok(_) if search.is_cancelled() => return Err(Skipped::OtherTests),
+                Ok(ended) => return Ok(ended?),
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(error) => return Err(Skipped::Error(error.to_string())),
             }
-            has_given_way |= are_real_threads_running(target);
+            search.has_given_way.fetch_or(are_real_threads_running(target), Ordering::SeqCst);
             // A stage may have resumed the supervisor since the last time.
-            if has_given_way || interrupt.signal().is_some() {
-                interrupt.supervisor.kill();
+            if search.is_cancelled() {
+                search.interrupt.supervisor.kill();
             }
         }
     })
 }
 
-fn run_checks(
-    course: &Course,
-    part: &Part,
-    common: &TestArguments,
-    interrupt: &Interrupt,
-) -> Result<Look, CommandError> {
-    let cargo = Cargo::new(interrupt).silent();
-    // A newcomer's first command tests our own solution, which is not worth a longer build.
-    let may_compile = !is_unedited_reference(part);
-    let mut look = Look { is_of_reference: !may_compile, ..Look::default() };
-    if may_compile {
-        look.steps = test_steps(part.student_crate(), part, interrupt, &cargo.open_artifacts()?);
-    }
-    for arguments in stages::of(course, part, common) {
-        let tests = selected(course, &arguments)?;
-        let is_compiled = tests.iter().all(|selected| selected.part.binary == part.binary);
-        if look.failed_run.is_none() && (may_compile || is_compiled) {
-            simulate(&Session::within(interrupt.clone(), &arguments, tests), &cargo, &mut look)?;
-        }
-    }
-    Ok(look)
+struct Search {
+    interrupt: Interrupt,
+    /// Whether another command has started tests on real threads.
+    has_given_way: AtomicBool,
+    has_deadline: bool,
 }
 
-/// Plays a stage until its first failure, and adds the result to the look.
-fn simulate(session: &Session, cargo: &Cargo, look: &mut Look) -> Result<(), CommandError> {
-    let supervisor = &session.interrupt.supervisor;
-    let built = session.build_with(cargo, session.profile())?;
-    let mut results = Results::new(&session.tests, Mode::Sim, session.arguments.runs());
-    let deadline = Instant::now() + MAX_TIME_OF_STAGE;
-    RunLoop::new(session, &built, Some(deadline)).run(&mut results, &mut |_, _| {
-        if Instant::now() > deadline {
-            supervisor.stop();
-        }
-    });
-    supervisor.resume();
-    let passed = results.runs_with(RunVerdict::Pass);
-    if session.tests[0].part.is_hunt() {
-        look.scenarios += passed;
-    } else {
-        look.runs_beyond += passed;
+impl Search {
+    fn is_cancelled(&self) -> bool {
+        self.interrupt.signal().is_some() || self.has_given_way.load(Ordering::SeqCst)
     }
-    look.is_incomplete |= passed < results.expected_runs();
-    look.failed_run = first_failure(session, &built, &results, look.steps.failed.as_ref());
-    Ok(())
-}
 
-fn first_failure(
-    session: &Session,
-    built: &BuildOutput,
-    results: &Results,
-    step: Option<&FailedStep>,
-) -> Option<FailedRun> {
-    let runner = session.runner(built);
-    let (selected, run) = results.tests.iter().find_map(|test| {
-        let failures = test.runs.iter().filter(|run| run.verdict.is_failure() && !is_at_limit(run));
-        let run = failures.min_by_key(|run| run.seed)?;
-        is_confirmed(&runner, test.selected(), run).then_some((test.selected(), run))
-    })?;
-    let mut run = run.clone();
-    runner.keep_full_log(selected, &mut run);
-    Inquiry { session, built, selected }.simulate(&mut run);
-    let failure = Failure { step, ..Failure::new(selected, &run) };
-    let diagnosis = failure.report(session.screen().width).diagnosis;
-    Some(FailedRun { diagnosis, again: command_to_simulate(selected, run.seed), files: run.files })
+    fn run_checks(
+        &self,
+        course: &Course,
+        part: &Part,
+        common: &TestArguments,
+        look: &mut Look,
+    ) -> Result<(), CommandError> {
+        let cargo = Cargo::new(&self.interrupt).silent();
+        // A newcomer's first command tests our own solution, which is not worth a longer build.
+        let may_compile = !is_unedited_reference(part);
+        look.is_of_reference = !may_compile;
+        look.failed_run = None;
+        if may_compile {
+            let artifacts = cargo.open_artifacts()?;
+            look.steps = test_steps(part.student_crate(), part, &self.interrupt, &artifacts);
+        }
+        let mut stop = None;
+        for arguments in stages::of(course, part, common) {
+            let mut tests = selected(course, &arguments)?;
+            tests.retain(|selected| may_compile || selected.part.binary == part.binary);
+            while stop.is_none() && look.failed_run.is_none() && !self.is_cancelled() {
+                tests.retain(|selected| look.lacks_seeds(&selected.test.name, arguments.runs()));
+                if tests.is_empty() {
+                    break;
+                }
+                let session = Session::within(self.interrupt.clone(), &arguments, tests.clone());
+                stop = self.simulate(&session, &cargo, look)?;
+            }
+        }
+        look.is_complete = stop.is_none() && look.steps.stopped.is_none();
+        if !self.is_cancelled() {
+            look.stop = stop;
+        }
+        Ok(())
+    }
+
+    /// Plays the missing seeds of a stage until its first failure, and adds the result to the look.
+    /// Unless it returns a reason to stop, it has found a failure, left out a test or played all.
+    fn simulate(
+        &self,
+        session: &Session,
+        cargo: &Cargo,
+        look: &mut Look,
+    ) -> Result<Option<Stop>, CommandError> {
+        let supervisor = &self.interrupt.supervisor;
+        let built = session.build_with(cargo, session.profile())?;
+        let mut results = Results::new(&session.tests, Mode::Sim, session.arguments.runs());
+        for test in &mut results.tests {
+            test.done = look.passed.get(&test.name).cloned().unwrap_or_default();
+        }
+        let deadline = self.has_deadline.then(|| Instant::now() + MAX_TIME_OF_STAGE);
+        let is_overdue = || deadline.is_some_and(|deadline| Instant::now() > deadline);
+        RunLoop::new(session, &built, deadline).run(&mut results, &mut |_, _| {
+            if is_overdue() {
+                supervisor.stop();
+            }
+        });
+        let was_overdue = is_overdue();
+        supervisor.resume();
+        for test in &results.tests {
+            let passed = look.passed.entry(test.name.clone()).or_default();
+            for run in test.runs.iter().filter(|run| run.verdict == RunVerdict::Pass) {
+                passed.add(run.seed..run.seed + 1);
+            }
+        }
+        let first = results.tests.iter().find_map(|test| {
+            let reported = test.runs.iter().filter(|run| run.is_reported());
+            Some((test.selected(), reported.min_by_key(|run| run.seed)?))
+        });
+        if let Some((selected, run)) = first {
+            return Ok(self.examine(&Inquiry { session, built: &built, selected }, run, look));
+        }
+        let lacks_seeds =
+            |test: &TestResults| look.lacks_seeds(&test.name, session.arguments.runs());
+        Ok(match results.tests.iter().any(lacks_seeds) && !self.is_cancelled() {
+            false => None,
+            true if !was_overdue => Some(Stop::Fault(String::from("a simulation ended early"))),
+            true if is_machine_busy() => Some(Stop::BusyMachine),
+            true => Some(Stop::Time),
+        })
+    }
+
+    /// Makes a run that has not passed the look's finding, or leaves out its test. If the machine
+    /// may be at fault, returns the reason to try it again later.
+    fn examine(&self, inquiry: &Inquiry, run: &Run, look: &mut Look) -> Option<Stop> {
+        let Inquiry { session, built, selected } = *inquiry;
+        if run.verdict == RunVerdict::Kit {
+            return Some(Stop::Fault(run.in_brief()));
+        }
+        // A run has a hash if it has reached its limit in virtual time, and not on the clock.
+        if run.verdict == RunVerdict::Timeout && run.hash().is_none() && is_machine_busy() {
+            return Some(Stop::BusyMachine);
+        }
+        let runner = session.runner(built);
+        if !run.verdict.is_failure() || is_at_limit(run) || !is_confirmed(&runner, selected, run) {
+            if !self.is_cancelled() {
+                look.left_out.insert(selected.test.name.clone());
+            }
+            return None;
+        }
+        let mut run = run.clone();
+        runner.keep_full_log(selected, &mut run);
+        inquiry.simulate(&mut run);
+        let failure = Failure { step: look.steps.failed.as_ref(), ..Failure::new(selected, &run) };
+        let diagnosis = failure.report(session.screen().width).diagnosis;
+        let again = command_to_simulate(selected, run.seed);
+        look.failed_run = Some(FailedRun { diagnosis, again, files: run.files });
+        None
+    }
 }
 
 /// Whether a failure is due neither to chance, nor to a `static` that an earlier seed has changed.

@@ -15,11 +15,15 @@ pub struct TestedSteps {
     pub are_not_built: bool,
     pub passed: usize,
     pub failed: Option<FailedStep>,
+    /// A test that was stopped before its result. The later tests have not run.
+    pub stopped: Option<FailedStep>,
+    /// The steps whose tests have not run because of an open task, each with its part.
+    pub skipped: Vec<(String, usize)>,
 }
 
 /// Runs the step tests of a crate up to those of `last`, until one fails. It leaves out the steps
-/// with open tasks, the tests that reach such a task, and those that do not apply to this design.
-/// If the tests do not compile, none of them applies.
+/// with an open task that is more than a comment, the tests that reach such a task, and those that
+/// do not apply to this design. If the tests do not compile, none of them applies.
 pub fn test_steps(
     package: &str,
     last: &Part,
@@ -38,34 +42,51 @@ pub fn test_steps(
     };
     let open = open(root());
     for part in parts {
+        // An earlier part's failure may be an old one, which has nothing to do with the last part.
+        if tested.failed.is_some() && part.name != last.name {
+            continue;
+        }
+        let Some(step) = tested.first_problem(part, &tests, &open) else { continue };
+        if step.failure.stop.is_some() {
+            tested.stopped = Some(step);
+            break;
+        }
         match &mut tested.failed {
-            None => tested.failed = first_failure(part, &tests, &open, &mut tested.passed),
-            // The earlier failure may be an old one, which has nothing to do with this part.
-            Some(earliest) if part.name == last.name => {
-                earliest.later =
-                    first_failure(part, &tests, &open, &mut tested.passed).map(Box::new);
-            }
-            Some(_) => {}
+            None => tested.failed = Some(step),
+            Some(earliest) => earliest.later = Some(Box::new(step)),
         }
     }
-    // A test that was stopped looks like one that has failed.
-    if interrupt.signal().is_some() { TestedSteps::default() } else { tested }
+    tested
 }
 
-fn first_failure(
-    part: &Part,
-    tests: &UnitTests,
-    open: &[Task],
-    passed: &mut usize,
-) -> Option<FailedStep> {
-    let counts = |failure: &UnitFailure| {
-        failure.applies() && !open.iter().any(|task| failure.has_reached(task))
-    };
-    let (steps, _) = with_tasks(part, open);
-    steps.iter().filter(|step| step.tasks.is_empty()).find_map(|step| {
-        let results = tests.run(&test_prefix(edition().name_in_files(part), step.row.number));
-        *passed += results.iter().filter(|result| result.is_none()).count();
-        let failure = results.into_iter().flatten().find(counts)?;
-        Some(FailedStep { part: part.name.clone(), number: step.row.number, failure, later: None })
-    })
+impl TestedSteps {
+    /// Whether tests have run, and all have passed.
+    pub fn has_passed(&self) -> bool {
+        self.passed > 0 && self.failed.is_none() && self.stopped.is_none()
+    }
+
+    /// Tests the steps of a part, up to the first test that fails or is stopped.
+    fn first_problem(
+        &mut self,
+        part: &Part,
+        tests: &UnitTests,
+        open: &[Task],
+    ) -> Option<FailedStep> {
+        let counts = |failure: &UnitFailure| {
+            failure.applies() && !open.iter().any(|task| failure.has_reached(task))
+        };
+        for step in with_tasks(part, open).0 {
+            let number = step.row.number;
+            if !step.can_be_tested() {
+                self.skipped.push((part.name.clone(), number));
+                continue;
+            }
+            let results = tests.run(&test_prefix(edition().name_in_files(part), number));
+            self.passed += results.iter().filter(|result| result.is_none()).count();
+            if let Some(failure) = results.into_iter().flatten().find(counts) {
+                return Some(FailedStep { part: part.name.clone(), number, failure, later: None });
+            }
+        }
+        None
+    }
 }

@@ -67,3 +67,12 @@ fn a_step_is_not_done_until_its_graded_test_has_passed() {
     Progress::set(&folder, "re_election_2a", Last::Passed);
     assert_eq!(second(), Verdict::Passes(2));
 }
+
+#[test]
+fn a_step_with_only_a_comment_is_tested_and_stays_open() {
+    let (steps, _) = steps_with(&[Task { is_comment: true, ..task(&["timing.rs"], "choose") }]);
+    let verdicts = |result: Option<UnitFailure>| judge(&steps, None, |_| vec![result.clone()]);
+    assert_eq!(verdicts(None), [Verdict::Commented(None)]);
+    let failure = Some(UnitFailure::default());
+    assert_eq!(verdicts(failure.clone()), [Verdict::Commented(failure)]);
+}

@@ -7,6 +7,7 @@
 //! has a low priority.
 
 use crate::arguments::WatchSettings;
+use crate::language::say;
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::Interrupt;
 use crate::run::marks::{
@@ -40,6 +41,14 @@ struct Running {
     build: (String, Profile),
     supervisor: Arc<Supervisor>,
     thread: JoinHandle<()>,
+}
+
+/// Returns the line that the watch shows during the first optimized build.
+pub fn note() -> String {
+    say!(
+        "Meanwhile, a faster build of the tests is compiled in the background.\n",
+        "与此同时，测试的优化版本正在后台编译。\n"
+    )
 }
 
 impl BuildAhead {

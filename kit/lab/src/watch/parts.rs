@@ -5,6 +5,7 @@ use crate::kept_runs;
 use crate::language::say;
 use crate::position::{Need, Position, is_given};
 use crate::progress::Progress;
+use crate::second_look::Look;
 use crate::select::{part_named, parts_of};
 use crate::solution::{self, take_crate};
 use crate::tasks::{Task, open};
@@ -56,9 +57,15 @@ fn state_of(course: &Course, part: &Part, progress: &Progress, open: &[Task]) ->
     }
     match position.need {
         Need::Nothing if is_given(part, progress) => say!("given", "已给出"),
-        Need::Nothing => say!("done", "已完成"),
+        Need::Nothing => say!("finished", "已完成"),
         Need::Fix(_) => say!("a test fails", "有测试失败"),
-        Need::Finish => say!("passes, not finished", "已通过，还没有 finish"),
+        Need::Finish => match Look::current(part) {
+            Some(look) if look.has_passed() => {
+                say!("passes, not finished", "已通过，还没有 finish")
+            }
+            Some(look) if look.has_findings() => say!("has advice", "复查发现了问题"),
+            _ => say!("not fully tested", "还没有测试完"),
+        },
         Need::Tasks(_) => say!("has open tasks", "有未完成的任务"),
         Need::Compile(_) | Need::Step(_) | Need::Tests => say!("not tested", "还没有测试"),
     }

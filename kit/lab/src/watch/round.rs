@@ -1,5 +1,5 @@
 //! What the watch does after a save: it runs the tests of the steps and shows the first step that
-//! needs work. After the last step, it runs all graded tests.
+//! needs work. After the last step, it runs all graded tests, and takes the second look.
 
 use crate::arguments::TestArguments;
 use crate::exit::{CommandError, Exit};
@@ -8,7 +8,10 @@ use crate::next::{next, step_of_test};
 use crate::position::{Need, Position, current_part, failed_test, need_in};
 use crate::progress::{Last, Progress};
 use crate::report::console::Console;
+use crate::run::profile::Profile;
+use crate::second_look::{self, Look, inputs_of};
 use crate::select::{part_named, played_for};
+use crate::session::selected;
 use crate::tasks::open;
 use crate::test::test;
 use course::{CauseId, Course, Mode, Part, Seeds, Simulation, root};
@@ -33,6 +36,7 @@ pub fn round(course: &Course, common: &TestArguments) -> Result<Exit, CommandErr
         print("\n");
     }
     if is_ready_for_tests(&position) {
+        let inputs = inputs_of(part);
         let exit = run_tests(course, part, common)?;
         if let (Exit::Failed, Some(test)) = (exit, failed_test(course, part, &Progress::kept())) {
             print(&step_of_test(part, test));
@@ -40,8 +44,15 @@ pub fn round(course: &Course, common: &TestArguments) -> Result<Exit, CommandErr
         if exit != Exit::Passed {
             return Ok(exit);
         }
-        position.need = need_in(course, part, &Progress::kept(), &open(root()));
         print("\n");
+        position.look = match common.skips_advice {
+            true => Some(Look::turned_off()),
+            false => second_look::take(course, part, &inputs, &for_look(course, part, common)?),
+        };
+        if position.look.as_ref().is_some_and(Look::has_findings) {
+            return Ok(Exit::Passed);
+        }
+        position.need = need_in(course, part, &Progress::kept(), &open(root()));
         if named.is_none() && current_part(course).name != part.name {
             position = Position::find(course, current_part(course))?;
         }
@@ -49,13 +60,7 @@ pub fn round(course: &Course, common: &TestArguments) -> Result<Exit, CommandErr
     print(&next(course, &position));
     Ok(match position.need {
         Need::Finish => {
-            print(&say!(
-                "\nPress f to finish the part, which may take minutes, or g to go to another.\n",
-                "\n按 f 完成这一部分（可能需要几分钟），或者按 g 转到另一个部分。\n"
-            ));
-            if course.examples(position.part).is_some() {
-                print(&say!("Press v to play its scenarios.\n", "按 v 播放它的场景。\n"));
-            }
+            print(&key_to_press(position.look.as_ref()));
             Exit::Passed
         }
         Need::Fix(_) => Exit::Failed,
@@ -64,6 +69,28 @@ pub fn round(course: &Course, common: &TestArguments) -> Result<Exit, CommandErr
         Need::Compile(_) => Exit::NotBuilt,
         _ => Exit::Undecided,
     })
+}
+
+/// Returns the arguments of the second look, which uses the build of the graded tests.
+fn for_look(
+    course: &Course,
+    part: &Part,
+    common: &TestArguments,
+) -> Result<TestArguments, CommandError> {
+    let graded = arguments_for(common, &part.name, Mode::Sim, None);
+    let profile = Profile::of(&graded, &selected(course, &graded)?);
+    Ok(TestArguments { optimized: Some(profile == Profile::Optimized), ..graded })
+}
+
+fn key_to_press(look: Option<&Look>) -> String {
+    if look.is_some_and(Look::leaves_only_finish) {
+        say!(
+            "\nPress f to finish the part, which may take minutes.\n",
+            "\n按 f 完成这一部分（可能需要几分钟）。\n"
+        )
+    } else {
+        say!("\nPress r to continue the second look.\n", "\n按 r 继续做复查。\n")
+    }
 }
 
 fn is_ready_for_tests(position: &Position) -> bool {
@@ -134,6 +161,15 @@ fn run(
     mode: Mode,
     seed: Option<u64>,
 ) -> Result<Exit, CommandError> {
+    test(course, &arguments_for(common, name, mode, seed), &[])
+}
+
+fn arguments_for(
+    common: &TestArguments,
+    name: &str,
+    mode: Mode,
+    seed: Option<u64>,
+) -> TestArguments {
     let mut arguments = TestArguments { part: None, ..common.clone() };
     arguments.selectors = vec![name.to_owned()];
     arguments.request.mode = mode;
@@ -142,7 +178,7 @@ fn run(
         Mode::Os | Mode::Process => arguments.request.simulation = Simulation::default(),
     }
     arguments.with_scenarios = true;
-    test(course, &TestArguments { first: true, is_stage: true, ..arguments }, &[])
+    TestArguments { first: true, is_stage: true, ..arguments }
 }
 
 fn print(text: &str) {

@@ -1,7 +1,7 @@
 //! The watch's terminal: its keys, its signals, and its text.
 
 use crate::exit::CommandError;
-use crate::report::terminal::KeyReader;
+use crate::report::terminal::{self, KeyReader};
 use course::MAKE;
 use labos::signal::{self, SIGHUP, SIGINT, SIGTERM};
 use std::io::{self, Write};
@@ -94,6 +94,12 @@ impl Screen {
 
 pub fn replace(text: &str) -> io::Result<()> {
     add(&format!("{CLEAR}{text}"))
+}
+
+/// Replaces the text with which the screen ends. The cursor is in its last row.
+pub fn replace_end(old: &str, new: &str) -> io::Result<()> {
+    let up = "\x1b[A".repeat(terminal::screen().rows(old).saturating_sub(1));
+    add(&format!("\r{up}\x1b[J{new}"))
 }
 
 pub fn add(text: &str) -> io::Result<()> {

@@ -54,8 +54,10 @@ impl Drop for Terminal {
 #[test]
 fn the_learner_goes_to_a_part_and_lists_its_films() {
     let bench = Bench::new("watch-parts");
+    // The second look is kept beside the build.
+    fs::create_dir(bench.file("debug")).unwrap();
     let mut terminal = Terminal::with_watch(&bench, &[]);
-    assert!(terminal.answer("", KEYS).contains("Press v to play its scenarios."));
+    assert!(terminal.answer("", KEYS).contains("Press f to finish the part"));
     let done = terminal.answer("f", KEYS);
     assert!(done.contains("DONE") && done.contains("Press r to go on with 2B."), "{done}");
     assert!(terminal.answer("r", KEYS).contains("2B passes"));
@@ -137,6 +139,17 @@ fn a_key_is_answered_during_a_round_and_the_round_runs_again_below() {
     let below = terminal.answer("", "leader election: testing");
     assert!(!below.contains("\x1b[2J") && !below.contains(KEYS), "{below}");
     terminal.answer("q", "ready> ");
+}
+
+#[test]
+fn a_key_is_answered_during_the_second_look() {
+    let bench = Bench::new("watch-key-in-look");
+    let mut terminal = Terminal::with_watch(&bench, &[("FAKE_hunt_2a", "hang-7")]);
+    let scenario = await_file(&bench.file("hanging-hunt_2a"));
+    let screen = terminal.answer("g", "to return.");
+    assert!(screen.contains("because you interrupted it"), "{screen}");
+    await_gone(&scenario);
+    terminal.answer("\nq", "ready> ");
 }
 
 #[test]
