@@ -17,6 +17,7 @@ mod layouts;
 mod learner_loop;
 mod learner_tree;
 mod learners;
+mod load;
 mod new_tree;
 mod originals;
 mod own_threads;

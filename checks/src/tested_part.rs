@@ -4,6 +4,7 @@ use crate::problem::Problem;
 use course::{Edition, Part};
 use serde_json::Value;
 use staff::work_tree::WorkTree;
+use std::path::PathBuf;
 use std::{fmt, fs, slice};
 
 pub struct TestedPart {
@@ -21,10 +22,28 @@ impl TestedPart {
         part: &Part,
         settings: &[&str],
     ) -> Result<TestedPart, Problem> {
-        let name = format!("debug/second-look-{}-{}.json", edition.name(), part.name);
-        let file = work_tree.build.join(name);
         // The look at an earlier tree must not count.
-        let _ = fs::remove_file(&file);
+        TestedPart::forget_look(work_tree, edition, part);
+        let tested = TestedPart::run_again(work_tree, edition, part, settings)?;
+        // Other checks may have kept the machine busy.
+        if tested.is_spared() || tested.is_reported() {
+            return Ok(tested);
+        }
+        TestedPart::run_again(work_tree, edition, part, settings)
+    }
+
+    pub fn forget_look(work_tree: &WorkTree, edition: &Edition, part: &Part) {
+        let _ = fs::remove_file(file_of_look(work_tree, edition, part));
+    }
+
+    /// Runs the command once. It continues the last look, if that is incomplete.
+    pub fn run_again(
+        work_tree: &WorkTree,
+        edition: &Edition,
+        part: &Part,
+        settings: &[&str],
+    ) -> Result<TestedPart, Problem> {
+        let file = file_of_look(work_tree, edition, part);
         let is_on_raft = !["mr", "raft", "kvsrv1"].contains(&part.student_crate());
         let build = if is_on_raft { "OPTIMIZED=1" } else { "OPTIMIZED=0" };
         let arguments = [&["test", "MODE=sim", "SEED=0", "FIRST=1", build], settings].concat();
@@ -36,6 +55,17 @@ impl TestedPart {
             return Err(Problem::Found(format!("neither a failure nor a second look:\n{output}")));
         }
         Ok(TestedPart { has_passed, look: look.unwrap_or_default(), output })
+    }
+
+    /// Whether every check of the second look has had a clear result.
+    pub fn is_look_complete(&self) -> bool {
+        let has_left_out = self.look["left_out"].as_array().is_none_or(|tests| !tests.is_empty());
+        self.look["is_complete"] == true && !has_left_out
+    }
+
+    /// Whether the graded tests and the whole second look have passed.
+    pub fn is_spared(&self) -> bool {
+        !self.is_reported() && self.is_look_complete()
     }
 
     pub fn has_failed_step(&self) -> bool {
@@ -52,6 +82,10 @@ impl TestedPart {
     }
 }
 
+fn file_of_look(work_tree: &WorkTree, edition: &Edition, part: &Part) -> PathBuf {
+    work_tree.build.join(format!("debug/second-look-{}-{}.json", edition.name(), part.name))
+}
+
 impl fmt::Display for TestedPart {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         if !self.has_passed {
@@ -61,7 +95,7 @@ impl fmt::Display for TestedPart {
         let findings: Vec<&str> = step.into_iter().chain(self.replay()).collect();
         if !findings.is_empty() {
             write!(formatter, "advice on {}", findings.join(" and "))
-        } else if self.look["is_incomplete"] == true {
+        } else if !self.is_look_complete() {
             write!(formatter, "nothing, but the look is incomplete")
         } else {
             write!(formatter, "nothing")

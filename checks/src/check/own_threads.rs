@@ -70,7 +70,11 @@ fn pass_without_advice(tree: &LearnerTree, edition: &Edition) -> Result<(), Prob
     for part in parts_before_page(edition) {
         let result = TestedPart::run(&tree.work_tree, edition, part, &["LC_ALL=C"])?;
         println!("{}", result.output);
-        require(!result.is_reported(), "a correct design gets no advice", &result.output)?;
+        require(
+            result.is_spared(),
+            "a correct design gets a whole look and no advice",
+            &result.output,
+        )?;
     }
     expect_stop(tree, edition.course.parts_named("2D")[0], &Stop::Passes)
 }

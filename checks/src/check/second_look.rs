@@ -15,6 +15,8 @@ use std::path::PathBuf;
 
 const MUTANTS_FILE: &str = "checks/zoo/mutants.toml";
 
+pub const NO_ADVICE: &str = "a correct solution gets a complete second look, and no advice";
+
 #[derive(Deserialize)]
 struct Mutants {
     mutant: Vec<Mutant>,
@@ -53,7 +55,7 @@ pub fn follow_advice(_: &CheckRun) -> Result<(), Problem> {
     let mut tree = tree_with_first_parts(edition, "first")?;
     let solution = tree.sources.clone();
     let correct = test(&tree, edition, part)?;
-    require(!correct.is_reported(), "a correct solution gets no advice", &correct.output)?;
+    require(correct.is_spared(), NO_ADVICE, &correct.output)?;
 
     let keeping_if = |condition: &str| Mutant {
         file: "raft/src/log.rs".into(),
@@ -71,6 +73,16 @@ pub fn follow_advice(_: &CheckRun) -> Result<(), Problem> {
         tree.work_tree.run_make(&Vec::from_iter(replay.split(' ').skip(1)))?;
     let is_explained = !has_passed && report.contains("it removes the entries from");
     require(is_explained, "the replay names the transition", &report)?;
+
+    let leftover = "// TODO 2B: a comment that the learner has forgotten to delete\n";
+    let log = tree.sources.entry("raft/src/log.rs".into()).or_default();
+    *log = log.replace(
+        "if index <= self.snapshot_index {",
+        &format!("{leftover}if index <= self.snapshot_index {{"),
+    );
+    let commented = test(&tree, edition, part)?;
+    let is_named = commented.output.contains(STEP);
+    require(is_named, "a leftover comment does not hide its step's tests", &commented.output)?;
 
     tree.sources = keeping_if("index <= self.last()").planted_in(&solution)?;
     let failed = test(&tree, edition, part)?;
@@ -92,7 +104,7 @@ pub fn spare_learner(check: &CheckRun) -> Result<(), Problem> {
         write_part(&mut tree, learner, part)?;
         let result = test(&tree, edition, part)?;
         println!("{}: {result}", part.name);
-        require(!result.is_reported(), "a correct solution gets no advice", &result.output)?;
+        require(result.is_spared(), NO_ADVICE, &result.output)?;
     }
     Ok(())
 }
@@ -148,20 +160,20 @@ fn tree_with_first_parts(edition: &Edition, learner: &str) -> Result<LearnerTree
     Ok(tree)
 }
 
-fn write_part(tree: &mut LearnerTree, learner: &str, part: &Part) -> Result<(), Problem> {
+pub fn write_part(tree: &mut LearnerTree, learner: &str, part: &Part) -> Result<(), Problem> {
     for step in 1..=part.steps().len() {
         tree.sources = after_step(&tree.sources, learner, part, step)?;
     }
     Ok(())
 }
 
-fn test(tree: &LearnerTree, edition: &Edition, part: &Part) -> Result<TestedPart, Problem> {
+pub fn test(tree: &LearnerTree, edition: &Edition, part: &Part) -> Result<TestedPart, Problem> {
     let mut files = tree.files();
     shorten_builds(&mut files);
     tree.work_tree.replace(&files)?;
     TestedPart::run(&tree.work_tree, edition, part, &["LC_ALL=C"])
 }
 
-fn require(holds: bool, claim: &str, output: &str) -> Result<(), Problem> {
+pub fn require(holds: bool, claim: &str, output: &str) -> Result<(), Problem> {
     if holds { Ok(()) } else { Err(Problem::Found(format!("expected that {claim}:\n{output}"))) }
 }

@@ -5,7 +5,7 @@ use super::{
     answers, failure_path, learner_loop, learners, systems, test_programs, upgrades, valgrind,
 };
 use super::{compatibility, editions, grading, hunts, layouts, originals, packages, platforms};
-use super::{own_threads, published_rafts, second_look};
+use super::{load, own_threads, published_rafts, second_look};
 use super::{quiet, records, reference, samples, screens, sources, stand_ins, stored_reports};
 use crate::check_course::tree_names;
 use crate::cli::{Arguments, Command};
@@ -124,6 +124,7 @@ pub const STEPS: &[Step] = &[
     sweep("tree-layouts", Handout, tree_layouts::check_all_layouts),
     sweep("shard-reports", Handout, samples::check_reports_on_shards),
     sweep("several", Handout, samples::check_several),
+    sweep("load", Alone, load::check).each(load::all_cases),
     sweep("editor", Alone, test_programs::run_editor_tests),
     sweep("no-data-limit", Alone, platforms::test_without_data_limit),
     sweep("arm", Alone, systems::arm::test_under_qemu),

@@ -80,7 +80,9 @@ fn check_variations(runner: &ZooRunner, names: &[String]) -> Result<String, Prob
             let result = result.map_err(|problem| problem.at(name))?;
             let row = format!("{} {variation}: {result}", part.name);
             println!("{row}");
-            if result.replay().is_some() || result.has_failed_step() && !departs_from_a_step(name) {
+            let is_advised =
+                result.replay().is_some() || result.has_failed_step() && !departs_from_a_step(name);
+            if is_advised || result.has_passed && !result.is_look_complete() {
                 accused.push(row);
             } else if result.has_failed_step() {
                 departing.insert(name);
