@@ -2,8 +2,8 @@
 //! solution may fail if other programs keep the machine too busy.
 //!
 //! A thread of the harness, which computes nothing, repeatedly sleeps for 20 ms. If it wakes late,
-//! a student's threads wake late, too. A scheduler may favor such a thread, and let only new
-//! threads wait, as those that handle RPCs are. So some wake-ups include the start of a thread.
+//! a student's threads wake late, too. A scheduler may favor such a thread over one that yields, as
+//! locks and channels do before they block. So the thread also yields after some of its sleeps.
 //!
 //! Late threads alone do not mean that the machine is to blame, because a solution that spins keeps
 //! its own threads waiting. So for each second with a late wake-up, the harness checks which
@@ -20,9 +20,8 @@ use std::sync::Arc;
 /// How long the watching thread sleeps. Waking it 50 times a second costs 0.05 % of a core.
 const SLEEP_INTERVAL: Duration = Duration::from_millis(20);
 
-/// One in this many wake-ups also waits for a new thread, which has a stack of this size.
-const WAKE_UPS_PER_THREAD: u64 = 5;
-const STACK_BYTES: usize = 64 << 10;
+/// The thread yields ten times per second, about as often as an idle server sends a message.
+const SLEEPS_PER_YIELD: u64 = 5;
 
 /// How often the CPU usage is read. The system counts it in hundredths of a second.
 const CPU_SAMPLE_PERIOD: Duration = Duration::from_secs(1);
@@ -71,8 +70,8 @@ impl LatenessMonitor {
         let measure = move || {
             for number in 0_u64.. {
                 thread::sleep(SLEEP_INTERVAL);
-                if number.is_multiple_of(WAKE_UPS_PER_THREAD) {
-                    wait_for_new_thread();
+                if number.is_multiple_of(SLEEPS_PER_YIELD) {
+                    thread::yield_now();
                 }
                 measured.lock().record_wake_up(Instant::now(), Reading::now);
             }
@@ -95,13 +94,6 @@ impl LatenessMonitor {
         let missed_limit = context.missed_limit().map(|limit| measured.during_last(limit));
         Some(WakeupDelays { missed_limit, ..measured.lateness() })
             .filter(WakeupDelays::may_affect_test)
-    }
-}
-
-/// This thread is one of std, so that it appears in no table of threads and takes no number there.
-fn wait_for_new_thread() {
-    if let Ok(started) = std::thread::Builder::new().stack_size(STACK_BYTES).spawn(|| ()) {
-        let _ = started.join();
     }
 }
 
