@@ -2,18 +2,27 @@
 //! the graded tests pass, so that the next command can continue it. If the file is lost or
 //! unreadable, the next pass looks again.
 
+use crate::language::say;
 use crate::report::diagnosis::Diagnosis;
+use crate::report::failed_step;
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::Interrupt;
 use crate::run::ranges::Ranges;
 use crate::run::reproduce::seed_settings;
+use crate::run::unit_tests::FailedStep;
 use crate::sources::{code_of, code_version};
 use crate::steps::TestedSteps;
+use crate::text::printable;
 use course::{Part, edition, root};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::PathBuf;
+use std::time::Duration;
+
+/// A stage takes a few seconds, unless the code is slow or the machine is busy. The first command
+/// stops it after this time, and the next one plays the remaining seeds however long they take.
+pub const MAX_TIME_OF_STAGE: Duration = Duration::from_secs(15);
 
 /// The folders with the tests, and with the code that runs them.
 const FOLDERS_OF_TESTS: [&str; 3] = ["tests", "editions", "kit"];
@@ -69,7 +78,7 @@ impl Look {
     }
 
     /// Returns the earlier look with these inputs, or else one that has not begun.
-    pub(super) fn with_inputs(part: &Part, inputs: &str) -> Look {
+    pub fn with_inputs(part: &Part, inputs: &str) -> Look {
         let earlier = Look::read(part).filter(|look| look.inputs == inputs);
         earlier.unwrap_or_else(|| Look { inputs: inputs.to_owned(), ..Look::default() })
     }
@@ -93,7 +102,7 @@ impl Look {
     }
 
     /// Whether a test still needs some of its first `seeds`.
-    pub(super) fn lacks_seeds(&self, test: &str, seeds: u32) -> bool {
+    pub fn lacks_seeds(&self, test: &str, seeds: u32) -> bool {
         let has_all = |passed: &Ranges| passed.gaps_within(0..seeds.into()).is_empty();
         !self.left_out.contains(test) && !self.passed.get(test).is_some_and(has_all)
     }
@@ -102,7 +111,7 @@ impl Look {
         serde_json::from_slice(&fs::read(file(part)?).ok()?).ok()
     }
 
-    pub(super) fn write(&self, part: &Part) {
+    pub fn write(&self, part: &Part) {
         let text = serde_json::to_vec(self).expect("a look has only texts and numbers");
         let _ = file(part).map(|file| fs::write(file, text));
     }
@@ -111,4 +120,22 @@ impl Look {
 fn file(part: &Part) -> Option<PathBuf> {
     let target = Cargo::new(&Interrupt::default()).target_directory().ok()?;
     Some(target.join(format!("debug/second-look-{}-{}.json", edition().name(), part.name)))
+}
+
+/// Says that a look without findings is incomplete, and why if that is known.
+pub fn why_incomplete(part: &Part, look: &Look) -> String {
+    let name = &part.name;
+    let seconds = MAX_TIME_OF_STAGE.as_secs();
+    let reason = match (&look.steps.stopped, &look.stop) {
+        (Some(FailedStep { part, number, failure, .. }), _) => {
+            failed_step::stopped(part, *number, failure)
+        }
+        (None, Some(Stop::BusyMachine)) => say!("the machine was busy", "机器繁忙"),
+        (None, Some(Stop::Time)) => {
+            say!("it was stopped after {seconds} s", "它在 {seconds} 秒后被停止")
+        }
+        (None, Some(Stop::Fault(what))) => printable(what).into_owned(),
+        (None, Some(Stop::TurnedOff) | None) => say!("it was skipped", "它被跳过了"),
+    };
+    say!("the second look at {name} is incomplete: {reason}", "{name} 的复查没有做完：{reason}")
 }

@@ -12,10 +12,10 @@ pub use step_advice::{describe_failure, step_of_test};
 
 use crate::guide::Page;
 use crate::language::{language_of_user, say};
+use crate::look::Look;
 use crate::position::{Need, Position, failed_test, first_not_done, is_given, need_in};
 use crate::progress::{Last, Progress};
 use crate::report::terminal;
-use crate::second_look::Look;
 use crate::select::parts_of;
 use crate::tasks::{Task, crates_with_stale_allow, open};
 use crate::text::{counted, padded, printable, wrapped};

@@ -9,23 +9,20 @@
 //! finding is never repeated from memory: its test runs again, so that its command works.
 
 mod advice;
-mod look;
 mod search;
 mod stages;
 
-pub use advice::why_incomplete;
-pub use look::{Look, inputs_of};
-
 use crate::arguments::TestArguments;
 use crate::exit::{CommandError, Exit};
+use crate::look::{Look, inputs_of};
 use crate::report::console::Console;
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::{Interrupt, was_interrupted};
-use crate::run::profile::{Profile, is_appeal, is_grading};
+use crate::run::profile::Profile;
 use crate::scenario_files::InvalidFile;
 use crate::select::{SelectedTest, parts_of};
 use crate::session::selected;
-use crate::test::{test, test_selected};
+use crate::test::{has_second_look, test, test_selected};
 use crate::{kept_runs, next};
 use course::{Course, Part};
 use search::{Skipped, search};
@@ -37,7 +34,7 @@ pub fn test_and_advise(
     arguments: &TestArguments,
     invalid: &[InvalidFile],
 ) -> Result<Exit, CommandError> {
-    if !follows(arguments) {
+    if !has_second_look(arguments) {
         return test(course, arguments, invalid);
     }
     let tests = selected(course, arguments)?;
@@ -64,11 +61,6 @@ pub fn test_and_advise(
     }
     print(&next::after_test(course, &looks));
     Ok(exit)
-}
-
-/// Whether `lab test` takes a second look. The user of `make sim` has chosen a search already.
-pub fn follows(arguments: &TestArguments) -> bool {
-    !(arguments.skips_advice || arguments.with_scenarios || is_grading() || is_appeal())
 }
 
 fn is_whole(part: &Part, tests: &[SelectedTest]) -> bool {

@@ -1,9 +1,8 @@
 //! Lines that say what the runner is doing. A terminal shows them only until that work is done, so
 //! that they never push a diagnosis off the screen.
 
-use crate::report::terminal;
 use crate::text::wrapped;
-use labos::terminal::enable_escape_codes;
+use labos::terminal::{enable_escape_codes, size};
 use std::collections::BTreeMap;
 use std::io::{IsTerminal, Write, stderr, stdout};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -63,18 +62,23 @@ impl Status {
     pub fn print_above(lines: &str) {
         if !lines.is_empty() {
             let mut shown = SHOWN.lock().unwrap_or_else(PoisonError::into_inner);
-            let _ = stderr().write_all(shown.redraw(lines, terminal::width()).as_bytes());
+            let _ = stderr().write_all(shown.redraw(lines, columns()).as_bytes());
         }
     }
 
     fn draw(&self, text: Option<&str>) {
         if Status::is_live() {
             let mut shown = SHOWN.lock().unwrap_or_else(PoisonError::into_inner);
-            let codes = shown.change(self.number, text, terminal::width());
+            let codes = shown.change(self.number, text, columns());
             // A terminal that has gone must not end the command.
             let _ = stderr().write_all(codes.as_bytes());
         }
     }
+}
+
+/// Some terminals do not report their size.
+fn columns() -> usize {
+    size().map(|size| size.columns).filter(|columns| *columns > 0).unwrap_or(80)
 }
 
 impl Drop for Status {

@@ -4,9 +4,9 @@
 
 use super::{INDENT, line, paragraph, ways};
 use crate::language::say;
+use crate::look::{Look, why_incomplete};
 use crate::position::{Need, need_in};
 use crate::progress::Progress;
-use crate::second_look::{Look, why_incomplete};
 use crate::tasks::open;
 use crate::text::{padded, printable};
 use course::{Course, MAKE, Part, edition, root};

@@ -4,13 +4,13 @@
 use crate::arguments::Outlook;
 use crate::report::color::Colors;
 use crate::report::notes::PrintedNotes;
-use crate::report::status::Status;
 use crate::report::{one_run, outlook};
 use crate::run::event::RunEvent;
 use crate::run::reproduce::command_to_show;
 use crate::run::results::{Results, TestResults};
 use crate::run::schedule::Job;
 use crate::select::SelectedTest;
+use crate::status::Status;
 use course::{Run, RunVerdict, SortedMap};
 use indicatif::{MultiProgress, ProgressBar, ProgressDrawTarget, ProgressStyle};
 use labos::terminal::{ChangedMode, hide_control_characters};

@@ -1,13 +1,12 @@
 //! Puts a second look into words, which must not read like a verdict.
 
-use super::look::{Look, Stop};
-use super::search::{MAX_TIME_OF_STAGE, Skipped};
+use super::search::Skipped;
 use crate::language::say;
+use crate::look::{Look, why_incomplete};
 use crate::next::{line, paragraph};
 use crate::report::color::Colors;
 use crate::report::diagnosis::Diagnosis;
 use crate::report::{failed_step, terminal};
-use crate::run::unit_tests::FailedStep;
 use crate::text::{counted, printable, wrapped};
 use course::{Course, MAKE, Part, PartKey, edition};
 
@@ -51,24 +50,6 @@ pub fn skipped(part: &Part, why: &Skipped) -> String {
         "跳过了 {name} 的复查，因为{reason}"
     );
     without_verdicts(paragraph("note", &text))
-}
-
-/// Says that a look without findings is incomplete, and why if that is known.
-pub fn why_incomplete(part: &Part, look: &Look) -> String {
-    let name = &part.name;
-    let seconds = MAX_TIME_OF_STAGE.as_secs();
-    let reason = match (&look.steps.stopped, &look.stop) {
-        (Some(FailedStep { part, number, failure, .. }), _) => {
-            failed_step::stopped(part, *number, failure)
-        }
-        (None, Some(Stop::BusyMachine)) => say!("the machine was busy", "机器繁忙"),
-        (None, Some(Stop::Time)) => {
-            say!("it was stopped after {seconds} s", "它在 {seconds} 秒后被停止")
-        }
-        (None, Some(Stop::Fault(what))) => printable(what).into_owned(),
-        (None, Some(Stop::TurnedOff) | None) => say!("it was skipped", "它被跳过了"),
-    };
-    say!("the second look at {name} is incomplete: {reason}", "{name} 的复查没有做完：{reason}")
 }
 
 fn without_findings(course: &Course, part: &Part, look: &Look) -> String {

@@ -1,13 +1,12 @@
 //! Runs the checks of a second look, and gives way to tests on real threads.
 
-use super::look::{FailedRun, Look, Stop};
 use super::stages;
 use crate::arguments::TestArguments;
 use crate::diagnose::Inquiry;
 use crate::exit::CommandError;
 use crate::language::say;
+use crate::look::{FailedRun, Look, MAX_TIME_OF_STAGE, Stop};
 use crate::report::failure::Failure;
-use crate::report::status::Status;
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::Interrupt;
 use crate::run::load::is_machine_busy;
@@ -19,16 +18,13 @@ use crate::run::turns::{are_real_threads_running, claim_second_look};
 use crate::select::SelectedTest;
 use crate::session::{RunLoop, Session, selected};
 use crate::sources::is_unedited_reference;
+use crate::status::Status;
 use crate::steps::test_steps;
 use course::{CauseId, Course, Mode, Part, Run, RunVerdict, Seeds};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::thread;
 use std::time::{Duration, Instant};
-
-/// A stage takes a few seconds, unless the code is slow or the machine is busy. The first command
-/// stops it after this time, and the next one plays the remaining seeds however long they take.
-pub const MAX_TIME_OF_STAGE: Duration = Duration::from_secs(15);
 
 /// How often to check whether another command has started tests on real threads.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);

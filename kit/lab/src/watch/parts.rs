@@ -3,9 +3,9 @@
 use crate::exit::CommandError;
 use crate::kept_runs;
 use crate::language::say;
+use crate::look::Look;
 use crate::position::{Need, Position, is_given};
 use crate::progress::Progress;
-use crate::second_look::Look;
 use crate::select::{part_named, parts_of};
 use crate::solution::{self, take_crate};
 use crate::tasks::{Task, open};

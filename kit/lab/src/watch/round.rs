@@ -4,12 +4,13 @@
 use crate::arguments::TestArguments;
 use crate::exit::{CommandError, Exit};
 use crate::language::say;
+use crate::look::{Look, inputs_of};
 use crate::next::{next, step_of_test};
 use crate::position::{Need, Position, current_part, failed_test, need_in};
 use crate::progress::{Last, Progress};
 use crate::report::console::Console;
 use crate::run::profile::Profile;
-use crate::second_look::{self, Look, inputs_of};
+use crate::second_look;
 use crate::select::{part_named, played_for};
 use crate::session::selected;
 use crate::tasks::open;
