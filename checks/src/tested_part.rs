@@ -59,8 +59,7 @@ impl TestedPart {
 
     /// Whether every check of the second look has had a clear result.
     pub fn is_look_complete(&self) -> bool {
-        let has_left_out = self.look["left_out"].as_array().is_none_or(|tests| !tests.is_empty());
-        self.look["is_complete"] == true && !has_left_out
+        self.look["is_complete"] == true
     }
 
     /// Whether the graded tests and the whole second look have passed.

@@ -20,23 +20,24 @@ said=$folder/said
 is_live=
 [ -t 2 ] && [ "${TERM:-dumb}" != dumb ] && is_live=1
 
-erase() {
-	[ -z "$is_live" ] || printf '\r\033[K'
-}
-
 # In a terminal, each line of progress replaces the last one.
 show() {
-	erase
-	if [ -n "$is_live" ]; then printf '%s' "$1"; else echo "$1"; fi
+	if [ -n "$is_live" ]; then printf '\r\033[K%s' "$1"; else echo "$1"; fi
+}
+
+# Prints a line that stays until the build ends, and notes how to go back to it.
+say() {
+	echo "$1"
+	printf '\033[A' >>"$folder/rows"
 }
 
 introduce() {
-	echo "Cargo builds \`$package\` only once for this version of the kit and of Rust."
+	say "Cargo builds \`$package\` only once for this version of the kit and of Rust."
 	[ -n "$page" ] || return
 	case ${LC_ALL:-${LC_MESSAGES:-$LANG}} in
 	zh*) [ -e "docs/zh/${page#docs/}" ] && page=docs/zh/${page#docs/} ;;
 	esac
-	echo "This may take a few minutes. Meanwhile, you can read $page."
+	say "This may take a few minutes. Meanwhile, you can read $page."
 }
 
 count_packages() {
@@ -89,7 +90,7 @@ show_progress() {
 end_progress() {
 	kill "$display" 2>/dev/null
 	wait "$display" 2>/dev/null
-	erase >&2
+	[ -z "$is_live" ] || printf '\r%s\033[J' "$(cat "$folder/rows" 2>/dev/null)" >&2
 }
 
 if ! mkdir -m 700 "$folder" 2>/dev/null || ! (echo >"$said") 2>/dev/null; then

@@ -87,7 +87,7 @@ impl CheckFailure {
         self
     }
 
-    /// Says that the test has waited this long in vain. Much shorter delays of a busy machine then
+    /// Says that a wait has timed out at this limit. Much shorter delays of a busy machine then
     /// do not excuse the failure.
     #[doc(hidden)]
     #[must_use]

@@ -34,10 +34,7 @@ pub fn finish(
             return Ok(exit);
         }
     }
-    // The watch names its own key.
-    if env::var_os(KEY_OF_WATCH).is_none() {
-        print(&next::what_is_left());
-    }
+    print_outside_watch(&next::what_is_left());
     Ok(Exit::Passed)
 }
 
@@ -74,6 +71,8 @@ fn finish_part(
         print_verdict(part, Some(&why));
         if stop.exit == Exit::Failed {
             Progress::set_finish(&kept_runs::folder()?, part, Finish::new(code, Some(why)));
+        } else if matches!(stop.exit, Exit::Interrupted(_)) {
+            print_outside_watch(&next::rest_of_finish(part));
         }
         return Ok(stop.exit);
     }
@@ -174,6 +173,13 @@ fn print_verdict(part: &Part, why_not: Option<&str>) {
             format!("{}  {}: {why}\n", colors.paint(RunVerdict::Fail, "NOT DONE"), part.name)
         }
     });
+}
+
+/// Prints a command. The watch names its own keys instead.
+fn print_outside_watch(text: &str) {
+    if env::var_os(KEY_OF_WATCH).is_none() {
+        print(text);
+    }
 }
 
 fn print(text: &str) {

@@ -1,5 +1,5 @@
-//! What is known about the second look at a part. It is kept beside the build from the moment when
-//! the graded tests pass, so that the next command can continue it. If the file is lost or
+//! What is known about the second look at a part. It is stored beside the build after the graded
+//! tests have passed, so that a later pass can continue it. If the file is lost or
 //! unreadable, the next pass looks again.
 
 use crate::language::say;
@@ -15,7 +15,7 @@ use crate::steps::TestedSteps;
 use crate::text::printable;
 use course::{Part, edition, root};
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -33,14 +33,12 @@ pub struct Look {
     /// Whether only the checks that need no compiler have run.
     pub is_of_reference: bool,
     pub steps: TestedSteps,
-    /// The seeds with which each test has passed.
+    /// The seeds with which each test has passed, or has failed only by chance.
     pub passed: BTreeMap<String, Ranges>,
-    /// The tests that get no further seeds, because a run has neither passed nor clearly failed.
-    pub left_out: BTreeSet<String>,
     pub failed_run: Option<FailedRun>,
     /// Why the simulations were stopped last.
     pub stop: Option<Stop>,
-    /// Whether all checks have had their turn.
+    /// Whether no check was stopped or skipped. A finding ends the look, and counts as its result.
     pub is_complete: bool,
 }
 
@@ -59,6 +57,8 @@ pub enum Stop {
     BusyMachine,
     /// The time was up on a machine that is slow, or with code that is.
     Time,
+    /// A run of this test has neither passed nor clearly failed, for example at a limit.
+    Unclear(String),
     /// The user has turned the look off.
     TurnedOff,
     /// A simulation could not run, for this reason.
@@ -77,6 +77,12 @@ impl Look {
         Look::read(part).filter(|look| look.inputs == inputs_of(part))
     }
 
+    /// Returns the failed simulation that the look at the present code has found.
+    pub fn current_finding(part: &Part) -> Option<FailedRun> {
+        let look = Look::read(part).filter(|look| look.failed_run.is_some())?;
+        look.failed_run.filter(|_| look.inputs == inputs_of(part))
+    }
+
     /// Returns the earlier look with these inputs, or else one that has not begun.
     pub fn with_inputs(part: &Part, inputs: &str) -> Look {
         let earlier = Look::read(part).filter(|look| look.inputs == inputs);
@@ -88,9 +94,10 @@ impl Look {
         Look { stop: Some(Stop::TurnedOff), ..Look::default() }
     }
 
-    /// Whether the learner can only go on with a finish.
+    /// Whether another look would show nothing new, so that a finish is the next thing to do.
     pub fn leaves_only_finish(&self) -> bool {
-        self.has_passed() || self.stop == Some(Stop::TurnedOff)
+        let is_final = matches!(self.stop, Some(Stop::TurnedOff | Stop::Unclear(_)));
+        self.has_passed() || is_final && !self.has_findings()
     }
 
     pub fn has_findings(&self) -> bool {
@@ -104,7 +111,7 @@ impl Look {
     /// Whether a test still needs some of its first `seeds`.
     pub fn lacks_seeds(&self, test: &str, seeds: u32) -> bool {
         let has_all = |passed: &Ranges| passed.gaps_within(0..seeds.into()).is_empty();
-        !self.left_out.contains(test) && !self.passed.get(test).is_some_and(has_all)
+        !self.passed.get(test).is_some_and(has_all)
     }
 
     fn read(part: &Part) -> Option<Look> {
@@ -135,7 +142,16 @@ pub fn why_incomplete(part: &Part, look: &Look) -> String {
             say!("it was stopped after {seconds} s", "它在 {seconds} 秒后被停止")
         }
         (None, Some(Stop::Fault(what))) => printable(what).into_owned(),
+        (None, Some(Stop::Unclear(test))) => {
+            say!("a run of {test} had no clear result", "{test} 有一次运行没有明确的结果")
+        }
         (None, Some(Stop::TurnedOff) | None) => say!("it was skipped", "它被跳过了"),
     };
     say!("the second look at {name} is incomplete: {reason}", "{name} 的复查没有做完：{reason}")
+}
+
+impl Stop {
+    pub fn is_by_clock(&self) -> bool {
+        matches!(self, Stop::BusyMachine | Stop::Time)
+    }
 }

@@ -6,7 +6,7 @@ mod real_run;
 mod step_advice;
 
 pub use lessons::lessons;
-pub use levels::{Level, after_test, levels, what_is_left};
+pub use levels::{Level, after_test, levels, rest_of_finish, what_is_left};
 pub use real_run::RealRun;
 pub use step_advice::{describe_failure, step_of_test};
 
@@ -112,6 +112,10 @@ fn overview(
     text += offers;
     if let Some(test) = done.iter().find_map(|part| failed_test(course, part, progress)) {
         text += &failure_advice("also", test, progress);
+    } else if let Some((part, run)) =
+        done.iter().find_map(|it| Some((it, Look::current_finding(it)?)))
+    {
+        text += &levels::finding("also", part, &run);
     }
     let has_passed_steps = matches!(position.need, Need::Tests | Need::Finish | Need::Nothing);
     if has_passed_steps && !is_given(part, progress) {
@@ -166,6 +170,9 @@ fn done_line(done: &[&Part], progress: &Progress) -> String {
         let remark = match is_old {
             true => say!(" (on older code)", "（较早的代码）"),
             false if is_given(part, progress) => say!(" (given)", "（已给出）"),
+            false if !progress.tracked.is_done(part) => {
+                say!(" (not finished)", "（还没有 finish）")
+            }
             false => String::new(),
         };
         names.push(format!("{}{remark}", part.name));

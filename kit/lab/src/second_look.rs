@@ -47,8 +47,8 @@ pub fn test_and_advise(
     let optimized = Some(Profile::of(arguments, &tests) == Profile::Optimized);
     let common = TestArguments { optimized, ..arguments.clone() };
     let mut looks = Vec::new();
-    for (part, inputs) in parts {
-        let look = take(course, part, &inputs, &common);
+    for &(part, ref inputs) in &parts {
+        let look = take(course, part, inputs, &common);
         // The diagnosis names the next step. The later parts would mostly show the same bug.
         if look.as_ref().is_some_and(Look::has_findings) {
             return Ok(exit);
@@ -58,6 +58,10 @@ pub fn test_and_advise(
         if !is_complete {
             break;
         }
+    }
+    let later = Vec::from_iter(parts[looks.len()..].iter().map(|(part, _)| part.name.as_str()));
+    if !later.is_empty() {
+        print(&advice::not_begun(&later));
     }
     print(&next::after_test(course, &looks));
     Ok(exit)
@@ -81,8 +85,10 @@ pub fn take(course: &Course, part: &Part, inputs: &str, common: &TestArguments) 
         return None;
     }
     if let Err(why) = searched {
-        // A check that was cut off leaves nothing but the seeds that have passed.
-        look.steps = Default::default();
+        // A check that was cut off may look like a failure, so only the passes stay.
+        if !look.steps.has_passed() {
+            look.steps = Default::default();
+        }
         look.failed_run = None;
         look.is_complete = false;
         print(&advice::skipped(part, &why));

@@ -4,18 +4,18 @@
 
 use super::{INDENT, line, paragraph, ways};
 use crate::language::say;
-use crate::look::{Look, why_incomplete};
-use crate::position::{Need, need_in};
+use crate::look::{FailedRun, Look, why_incomplete};
+use crate::position::{Need, is_given, need_in};
 use crate::progress::Progress;
-use crate::tasks::open;
-use crate::text::{padded, printable};
+use crate::tasks::{Task, open};
+use crate::text::{padded, printable, short};
 use course::{Course, MAKE, Part, edition, root};
 
 #[derive(Clone, Copy, PartialEq)]
 pub enum Level {
     Reached,
     Open,
-    /// The part has no step tests that could run.
+    /// No step tests have run.
     Absent,
 }
 
@@ -42,12 +42,13 @@ impl Level {
 pub fn levels(part: &Part, steps: Level, look: Option<&Look>, progress: &Progress) -> String {
     let is_finished = progress.is_finished_now(part);
     let is_tested = is_finished || look.is_some_and(Look::has_passed);
-    let was_finished = progress.tracked.is_done(part);
     let steps = steps.mark();
     let tests = Level::reached_if(is_tested).mark();
-    let finish = Level::reached_if(is_finished || was_finished).mark();
-    let when =
-        if was_finished && !is_finished { say!(" earlier", "（较早）") } else { String::new() };
+    let finish = Level::reached_if(is_finished).mark();
+    let when = match !is_finished && progress.tracked.is_done(part) {
+        true => say!(" (only earlier)", "（只是以前完成过）"),
+        false => String::new(),
+    };
     let text = say!(
         "{steps} steps  {tests} graded tests and second look  {finish} finished{when}",
         "{steps} 步骤  {tests} 计分的测试和复查  {finish} 已完成{when}"
@@ -57,27 +58,20 @@ pub fn levels(part: &Part, steps: Level, look: Option<&Look>, progress: &Progres
 
 /// Says what to do with a part whose graded tests passed when they ran last, perhaps on older code.
 pub fn after_graded_tests(part: &Part, look: Option<&Look>) -> String {
+    if let Some(run) = look.and_then(|look| look.failed_run.as_ref()) {
+        return finding("next", part, run);
+    }
     let name = &part.name;
-    let (what, command, effect) = match (look, look.and_then(|look| look.failed_run.as_ref())) {
-        (_, Some(run)) => {
-            let found = printable(&run.diagnosis.headline);
-            let what = say!(
-                "fix what the second look at {name} has found ({found})",
-                "修正 {name} 的复查发现的问题（{found}）"
-            );
-            (what, run.again.clone(), say!("reproduces the failure", "重现这次失败"))
-        }
-        (Some(look), _) if look.leaves_only_finish() => {
+    let (what, command, effect) = match look.filter(|look| !look.has_findings()) {
+        Some(look) if look.leaves_only_finish() => {
             let what = say!(
                 "{name} passes, but a few runs find few bugs",
                 "{name} 通过了，但是几次运行找不到多少错误"
             );
             (what, command("finish", part), finishes())
         }
-        (Some(look), _) if !look.has_findings() => {
-            (why_incomplete(part, look), command("test", part), continues())
-        }
-        _ => {
+        Some(look) => (why_incomplete(part, look), command("test", part), continues()),
+        None => {
             let what = say!(
                 "test your present code with the graded tests and the second look of {name}",
                 "用 {name} 计分的测试和复查检验你现在的代码"
@@ -88,6 +82,17 @@ pub fn after_graded_tests(part: &Part, look: Option<&Look>) -> String {
     paragraph("next", &what) + &ways(&[(&command, &effect)])
 }
 
+/// Reminds the learner of a failed simulation of the second look.
+pub fn finding(label: &str, part: &Part, run: &FailedRun) -> String {
+    let name = &part.name;
+    let found = printable(&run.diagnosis.headline);
+    let what = say!(
+        "fix what the second look at {name} has found: {found}",
+        "修正 {name} 的复查发现的问题：{found}"
+    );
+    paragraph(label, &what) + &line("", &run.again)
+}
+
 /// Returns the end of `lab test` for the parts that have passed without advice: their levels, and
 /// one command. A part has no look if its code has changed meanwhile.
 pub fn after_test(course: &Course, looks: &[(&Part, Option<Look>)]) -> String {
@@ -95,36 +100,53 @@ pub fn after_test(course: &Course, looks: &[(&Part, Option<Look>)]) -> String {
     let open = open(root());
     let mut text = String::new();
     for (part, look) in looks {
-        let steps = match look {
-            _ if open.iter().any(|task| task.part == part.name) => Level::Open,
-            Some(look) if look.is_of_reference || look.steps.are_not_built => Level::Absent,
-            Some(look) if look.is_complete || look.steps.has_passed() => {
-                Level::of_steps(part, look.steps.passed > 0)
-            }
-            _ if part.steps().is_empty() => Level::Absent,
-            _ => Level::Open,
-        };
+        let has_unit_tests = look.as_ref().is_some_and(|look| look.steps.has_passed());
+        let mut steps = Level::of_steps(part, has_unit_tests);
+        if let Some(task) = open.iter().find(|task| task.part == part.name) {
+            text += &paragraph("note", &open_task(task));
+            steps = Level::Open;
+        }
         text += &levels(part, steps, look.as_ref(), &progress);
     }
-    let needs_work = |part: &&Part| need_in(course, part, &progress, &open) != Need::Nothing;
-    let (command, effect) = match looks.last() {
-        None => return text,
-        Some((part, None)) => (command("test", part), say!("tests the new code", "测试新的代码")),
-        Some((part, Some(look))) if !look.is_complete => (command("test", part), continues()),
-        Some(_) => match looks.iter().map(|(part, _)| *part).find(needs_work) {
-            Some(part) if need_in(course, part, &progress, &open) == Need::Finish => {
-                (command("finish", part), finishes())
-            }
-            _ => return text + &what_is_left(),
-        },
+    let is_finished = |part: &Part| progress.tracked.is_done(part) || is_given(part, &progress);
+    let is_ready =
+        |part| matches!(need_in(course, part, &progress, &open), Need::Finish | Need::Nothing);
+    let unfinished = looks.iter().map(|(part, _)| *part).find(|part| !is_finished(part));
+    let (command, effect) = match (looks.last(), unfinished) {
+        (None, _) => return text,
+        (Some((part, None)), _) => {
+            (command("test", part), say!("tests the new code", "测试新的代码"))
+        }
+        (Some((part, Some(look))), _) if !look.leaves_only_finish() => {
+            (command("test", part), continues())
+        }
+        (_, Some(part)) if is_ready(part) => (command("finish", part), finishes()),
+        _ => return text + &what_is_left(),
     };
     text + &line("next", &format!("{command}  {effect}"))
+}
+
+fn open_task(task: &Task) -> String {
+    let place = format!("{}:{}", short(&task.file).display(), task.line);
+    match task.is_comment {
+        true => say!(
+            "the TODO comment at {place} keeps its step open until you delete it",
+            "{place} 的 TODO 注释没有删掉，所以它的步骤仍然是未完成的"
+        ),
+        false => say!("the task at {place} is still open", "{place} 的任务还没有完成"),
+    }
 }
 
 /// Returns the last line of a command that has nothing more to do in its part.
 pub fn what_is_left() -> String {
     let effect = say!("shows what is left to do", "显示还要做什么");
     line("next", &format!("{MAKE} next{}  {effect}", edition().setting()))
+}
+
+/// Returns the last line of a finish that was interrupted.
+pub fn rest_of_finish(part: &Part) -> String {
+    let effect = say!("runs the remaining stages", "运行剩下的阶段");
+    line("next", &format!("{}  {effect}", command("finish", part)))
 }
 
 fn command(verb: &str, part: &Part) -> String {

@@ -54,7 +54,10 @@ pub fn earlier_failure_note(test: &str, before: &Run) -> Option<Section> {
 }
 
 pub fn dropped_choices_note() -> Section {
-    Section::new("the kept choices of this seed's earlier run pass now, but the seed itself fails")
+    Section::new(
+        "your code passes with the order of threads that was recorded earlier for this seed, but \
+         fails with the order that the seed produces now",
+    )
 }
 
 /// Says when the run ended, whether it behaved like the previous run, and where the log is.

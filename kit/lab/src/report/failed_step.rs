@@ -80,12 +80,15 @@ pub fn stopped(part: &str, number: usize, failure: &UnitFailure) -> String {
             "在 {seconds} 秒后被停止，因为机器繁忙"
         ),
         Some(Stop::LongWait) => say!(
-            "was stopped after {seconds} s. If that happens again on an idle machine, it waits for \
-             something that never comes",
-            "在 {seconds} 秒后被停止。如果在空闲的机器上仍然如此，说明它在等一件永远不会发生的事"
+            "was stopped after {seconds} s. If that happens again on an idle machine, a thread of \
+             yours is probably blocked",
+            "在 {seconds} 秒后被停止。如果在空闲的机器上仍然如此，多半是你的某个线程被阻塞了"
         ),
         Some(Stop::Outside) | None => {
-            say!("could not start, or another program ended it", "无法启动，或者被别的程序结束了")
+            say!(
+                "could not be started, or was ended by another program",
+                "无法启动，或者被别的程序结束了"
+            )
         }
     };
     say!("a unit test of {part}, step {number} {why}", "{part} 第 {number} 步的一个单元测试{why}")

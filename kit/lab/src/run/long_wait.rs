@@ -1,5 +1,6 @@
 //! Says why a build takes long, and how far it is.
 
+use crate::language::say;
 use crate::run::marks::{is_built_in_background, messages_of_background_build};
 use crate::run::profile::Profile;
 use crate::status::Status;
@@ -31,7 +32,10 @@ impl Build {
     /// Runs Cargo, and prints its progress. Prints the reason for a long wait whenever it changes.
     pub fn explain_wait<T>(mut self, cargo: impl FnOnce() -> T) -> T {
         let mut last = None;
-        let reason = Status::empty();
+        let reason = match self.is_silent {
+            true => Status::empty(),
+            false => Status::show(&say!("compiling", "正在编译")),
+        };
         let count = Status::empty();
         report_during(cargo, |elapsed| {
             let wait = self.wait();

@@ -46,7 +46,7 @@ pub struct UnitFailure {
     pub output: String,
     /// The last lines that the learner's code printed before that.
     pub printed: Vec<String>,
-    /// With this, the test has not failed, but has no result.
+    /// Set if the test was stopped. It has then neither passed nor failed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stop: Option<Stop>,
 }

@@ -86,6 +86,12 @@ fn without_findings(course: &Course, part: &Part, look: &Look) -> String {
     paragraph("note", &notes.join(&say!("; ", "；"))) + &stronger.unwrap_or_default()
 }
 
+/// Names the parts after one whose look is incomplete.
+pub fn not_begun(parts: &[&str]) -> String {
+    let names = parts.join(", ");
+    paragraph("note", &say!("the second look at {names} has not begun", "{names} 的复查还没有开始"))
+}
+
 /// Lists the checks that a complete look has not run.
 fn omissions(look: &Look) -> Vec<String> {
     let mut notes = Vec::new();
@@ -104,12 +110,6 @@ fn omissions(look: &Look) -> Vec<String> {
             "它跳过了 {part} 第 {number} 步，因为那里有未完成的任务"
         ));
     }
-    for test in &look.left_out {
-        notes.push(say!(
-            "it left out {test} after a run that had no clear result",
-            "{test} 有一次运行没有明确的结果，所以没有继续运行它"
-        ));
-    }
     notes
 }
 
@@ -123,8 +123,8 @@ fn stronger_search(course: &Course, part: &Part, scenarios: usize) -> Option<Str
     };
     let command = format!("{MAKE} {target}{}", edition().setting());
     Some(say!(
-        "it finds few bugs in this part; {command} finds more",
-        "复查在这一部分能找到的错误很少，{command} 能找到更多"
+        "the second look misses many bugs in this part; {command} finds more",
+        "复查在这一部分会漏掉很多错误，{command} 能找到更多"
     ))
 }
 

@@ -64,7 +64,7 @@ pub fn search(
     let search = &Search {
         interrupt: Interrupt::watch().map_err(CommandError::from)?,
         has_given_way: AtomicBool::new(false),
-        has_deadline: !matches!(look.stop, Some(Stop::BusyMachine | Stop::Time)),
+        has_deadline: !look.stop.as_ref().is_some_and(Stop::is_by_clock),
     };
     let name = &part.name;
     let _status = Status::announce(&say!(
@@ -119,28 +119,32 @@ impl Search {
             let artifacts = cargo.open_artifacts()?;
             look.steps = test_steps(part.student_crate(), part, &self.interrupt, &artifacts);
         }
-        let mut stop = None;
+        let mut stops = Vec::new();
         for arguments in stages::of(course, part, common) {
             let mut tests = selected(course, &arguments)?;
             tests.retain(|selected| may_compile || selected.part.binary == part.binary);
-            while stop.is_none() && look.failed_run.is_none() && !self.is_cancelled() {
+            while look.failed_run.is_none() && !self.is_cancelled() {
                 tests.retain(|selected| look.lacks_seeds(&selected.test.name, arguments.runs()));
                 if tests.is_empty() {
                     break;
                 }
                 let session = Session::within(self.interrupt.clone(), &arguments, tests.clone());
-                stop = self.simulate(&session, &cargo, look)?;
+                if let Some(stop) = self.simulate(&session, &cargo, look)? {
+                    stops.push(stop);
+                    break;
+                }
             }
         }
-        look.is_complete = stop.is_none() && look.steps.stopped.is_none();
+        look.is_complete = stops.is_empty() && look.steps.stopped.is_none();
         if !self.is_cancelled() {
-            look.stop = stop;
+            // A stop by the clock lifts the deadline of the next command.
+            look.stop = stops.iter().find(|stop| stop.is_by_clock()).or(stops.first()).cloned();
         }
         Ok(())
     }
 
     /// Plays the missing seeds of a stage until its first failure, and adds the result to the look.
-    /// Unless it returns a reason to stop, it has found a failure, left out a test or played all.
+    /// Unless it returns a reason to stop, it has found a failure, or more seeds have passed.
     fn simulate(
         &self,
         session: &Session,
@@ -185,8 +189,8 @@ impl Search {
         })
     }
 
-    /// Makes a run that has not passed the look's finding, or leaves out its test. If the machine
-    /// may be at fault, returns the reason to try it again later.
+    /// Decides about a run that has not passed. It becomes the look's finding, or is dismissed as
+    /// chance, or is a reason to stop.
     fn examine(&self, inquiry: &Inquiry, run: &Run, look: &mut Look) -> Option<Stop> {
         let Inquiry { session, built, selected } = *inquiry;
         if run.verdict == RunVerdict::Kit {
@@ -196,10 +200,15 @@ impl Search {
         if run.verdict == RunVerdict::Timeout && run.hash().is_none() && is_machine_busy() {
             return Some(Stop::BusyMachine);
         }
+        let test = selected.test.name.clone();
+        if !run.verdict.is_failure() || is_at_limit(run) {
+            return Some(Stop::Unclear(test));
+        }
         let runner = session.runner(built);
-        if !run.verdict.is_failure() || is_at_limit(run) || !is_confirmed(&runner, selected, run) {
+        if !is_confirmed(&runner, selected, run) {
+            // Otherwise, the run that should confirm the failure may have been stopped.
             if !self.is_cancelled() {
-                look.left_out.insert(selected.test.name.clone());
+                look.passed.entry(test).or_default().add(run.seed..run.seed + 1);
             }
             return None;
         }

@@ -57,13 +57,16 @@ fn state_of(course: &Course, part: &Part, progress: &Progress, open: &[Task]) ->
     }
     match position.need {
         Need::Nothing if is_given(part, progress) => say!("given", "已给出"),
-        Need::Nothing => say!("finished", "已完成"),
+        Need::Nothing | Need::Finish if Look::current_finding(part).is_some() => {
+            say!("the second look found a problem", "复查发现了问题")
+        }
+        Need::Nothing if progress.is_finished_now(part) => say!("finished", "已完成"),
+        Need::Nothing if progress.tracked.is_done(part) => say!("finished earlier", "以前完成过"),
         Need::Fix(_) => say!("a test fails", "有测试失败"),
-        Need::Finish => match Look::current(part) {
+        Need::Nothing | Need::Finish => match Look::current(part) {
             Some(look) if look.has_passed() => {
                 say!("passes, not finished", "已通过，还没有 finish")
             }
-            Some(look) if look.has_findings() => say!("has advice", "复查发现了问题"),
             _ => say!("not fully tested", "还没有测试完"),
         },
         Need::Tasks(_) => say!("has open tasks", "有未完成的任务"),
