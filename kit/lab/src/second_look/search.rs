@@ -205,11 +205,11 @@ impl Search {
             return Some(Stop::Unclear(test));
         }
         let runner = session.runner(built);
-        if !is_confirmed(&runner, selected, run) {
-            // Otherwise, the run that should confirm the failure may have been stopped.
-            if !self.is_cancelled() {
-                look.passed.entry(test).or_default().add(run.seed..run.seed + 1);
-            }
+        let Some(is_confirmed) = is_confirmed(&runner, selected, run) else {
+            return Some(Stop::Fault(String::from("a failed run could not be repeated")));
+        };
+        if !is_confirmed {
+            look.passed.entry(test).or_default().add(run.seed..run.seed + 1);
             return None;
         }
         let mut run = run.clone();
@@ -224,15 +224,15 @@ impl Search {
 }
 
 /// Whether a failure is due neither to chance, nor to a `static` that an earlier seed has changed.
-fn is_confirmed(runner: &Runner, selected: &SelectedTest, run: &Run) -> bool {
+/// Returns `None` if a run that should show this has no result.
+fn is_confirmed(runner: &Runner, selected: &SelectedTest, run: &Run) -> Option<bool> {
     let cause = run.failure_cause();
     let fails_alone = |seed| {
-        let outcome = runner.simulate_batch(selected, Seeds::one(seed), &runner.request);
-        let is_alike =
-            |other: &Run| other.verdict.is_failure() && other.failure_cause().id == cause.id;
-        outcome.is_ok_and(|outcome| outcome.results.iter().any(is_alike))
+        let outcome = runner.simulate_batch(selected, Seeds::one(seed), &runner.request).ok()?;
+        let other = outcome.results.first().filter(|other| other.verdict.is_telling())?;
+        Some(other.verdict.is_failure() && other.failure_cause().id == cause.id)
     };
     let ran_alone = run.after_seeds == Some(Seeds::one(run.seed));
     let is_statistical = STATISTICAL_CAUSES.iter().any(|id| cause.is(*id));
-    (ran_alone || fails_alone(run.seed)) && (!is_statistical || fails_alone(run.seed + 1))
+    Some((ran_alone || fails_alone(run.seed)?) && (!is_statistical || fails_alone(run.seed + 1)?))
 }
