@@ -98,11 +98,8 @@ impl Shown {
     }
 
     fn redraw(&mut self, lines_above: &str, width: usize) -> String {
-        let erasure = match self.rows {
-            0 => String::new(),
-            1 => String::from("\r\x1b[J"),
-            rows => format!("\r\x1b[{}A\x1b[J", rows - 1),
-        };
+        // Row by row, because tmux saves the screen in its history if one code erases all of it.
+        let erasure = vec!["\r\x1b[K"; self.rows].join("\x1b[A");
         let width = width.saturating_sub(MARGIN).max(1);
         let rows = self.texts.values().flat_map(|text| wrapped(text, width, ["", ""]));
         let rows = Vec::from_iter(rows);
@@ -117,7 +114,7 @@ fn each_change_erases_exactly_the_rows_that_were_drawn() {
     let mut change = |number, text| shown.change(number, text, 7 + MARGIN);
     assert_eq!(change(2, None), "");
     assert_eq!(change(1, Some("one two three")), "one two\nthree");
-    assert_eq!(change(2, Some("4 of 9")), "\r\x1b[1A\x1b[Jone two\nthree\n4 of 9");
-    assert_eq!(change(1, None), "\r\x1b[2A\x1b[J4 of 9");
-    assert_eq!(change(2, None), "\r\x1b[J");
+    assert_eq!(change(2, Some("4 of 9")), "\r\x1b[K\x1b[A\r\x1b[Kone two\nthree\n4 of 9");
+    assert_eq!(change(1, None), "\r\x1b[K\x1b[A\r\x1b[K\x1b[A\r\x1b[K4 of 9");
+    assert_eq!(change(2, None), "\r\x1b[K");
 }
