@@ -25,10 +25,10 @@ show() {
 	if [ -n "$is_live" ]; then printf '\r\033[K%s' "$1"; else echo "$1"; fi
 }
 
-# Prints a line that stays until the build ends, and notes how to go back to it.
+# Prints a line that stays until the build ends, and notes how to erase it.
 say() {
 	echo "$1"
-	printf '\033[A' >>"$folder/rows"
+	printf '\033[A\033[K' >>"$folder/rows"
 }
 
 introduce() {
@@ -90,7 +90,7 @@ show_progress() {
 end_progress() {
 	kill "$display" 2>/dev/null
 	wait "$display" 2>/dev/null
-	[ -z "$is_live" ] || printf '\r%s\033[J' "$(cat "$folder/rows" 2>/dev/null)" >&2
+	[ -z "$is_live" ] || printf '\r\033[K%s' "$(cat "$folder/rows" 2>/dev/null)" >&2
 }
 
 if ! mkdir -m 700 "$folder" 2>/dev/null || ! (echo >"$said") 2>/dev/null; then

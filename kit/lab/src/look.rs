@@ -145,7 +145,8 @@ pub fn why_incomplete(part: &Part, look: &Look) -> String {
         (None, Some(Stop::Unclear(test))) => {
             say!("a run of {test} had no clear result", "{test} 有一次运行没有明确的结果")
         }
-        (None, Some(Stop::TurnedOff) | None) => say!("it was skipped", "它被跳过了"),
+        (None, Some(Stop::TurnedOff)) => say!("ADVICE=0 turns it off", "ADVICE=0 关闭了它"),
+        (None, None) => say!("it was skipped", "它被跳过了"),
     };
     say!("the second look at {name} is incomplete: {reason}", "{name} 的复查没有做完：{reason}")
 }

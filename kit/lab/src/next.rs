@@ -171,7 +171,7 @@ fn done_line(done: &[&Part], progress: &Progress) -> String {
             true => say!(" (on older code)", "（较早的代码）"),
             false if is_given(part, progress) => say!(" (given)", "（已给出）"),
             false if !progress.tracked.is_done(part) => {
-                say!(" (not finished)", "（还没有 finish）")
+                say!(" (without a finish)", "（还没有 finish）")
             }
             false => String::new(),
         };

@@ -53,15 +53,15 @@ pub fn test_and_advise(
         if look.as_ref().is_some_and(Look::has_findings) {
             return Ok(exit);
         }
-        let is_complete = look.as_ref().is_some_and(|look| look.is_complete);
+        let may_go_on = look.as_ref().is_some_and(Look::leaves_only_finish);
         looks.push((part, look));
-        if !is_complete {
+        if !may_go_on {
             break;
         }
     }
     let later = Vec::from_iter(parts[looks.len()..].iter().map(|(part, _)| part.name.as_str()));
     if !later.is_empty() {
-        print(&advice::not_begun(&later));
+        print(&advice::skipped_too(&later));
     }
     print(&next::after_test(course, &looks));
     Ok(exit)
@@ -75,7 +75,9 @@ fn is_whole(part: &Part, tests: &[SelectedTest]) -> bool {
 /// `inputs` are those with which the tests were built. Returns `None` if they have changed since.
 pub fn take(course: &Course, part: &Part, inputs: &str, common: &TestArguments) -> Option<Look> {
     let mut look = Look::with_inputs(part, inputs);
-    let searched = match look.has_passed() {
+    let has_passed = look.has_passed();
+    let earlier_finding = look.failed_run.take();
+    let searched = match has_passed {
         true => Ok(()),
         false if was_interrupted() => Err(Skipped::Interrupted),
         false => search(course, part, common, &mut look),
@@ -85,11 +87,11 @@ pub fn take(course: &Course, part: &Part, inputs: &str, common: &TestArguments) 
         return None;
     }
     if let Err(why) = searched {
-        // A check that was cut off may look like a failure, so only the passes stay.
+        // A check that was cut off may look like a failure, so this command adds only passes.
         if !look.steps.has_passed() {
             look.steps = Default::default();
         }
-        look.failed_run = None;
+        look.failed_run = earlier_finding;
         look.is_complete = false;
         print(&advice::skipped(part, &why));
     } else {

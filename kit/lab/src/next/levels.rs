@@ -41,7 +41,8 @@ impl Level {
 /// Returns the line with the levels of a part.
 pub fn levels(part: &Part, steps: Level, look: Option<&Look>, progress: &Progress) -> String {
     let is_finished = progress.is_finished_now(part);
-    let is_tested = is_finished || look.is_some_and(Look::has_passed);
+    let has_findings = look.is_some_and(Look::has_findings);
+    let is_tested = is_finished && !has_findings || look.is_some_and(Look::has_passed);
     let steps = steps.mark();
     let tests = Level::reached_if(is_tested).mark();
     let finish = Level::reached_if(is_finished).mark();
@@ -57,18 +58,21 @@ pub fn levels(part: &Part, steps: Level, look: Option<&Look>, progress: &Progres
 }
 
 /// Says what to do with a part whose graded tests passed when they ran last, perhaps on older code.
-pub fn after_graded_tests(part: &Part, look: Option<&Look>) -> String {
+pub(super) fn after_graded_tests(part: &Part, look: Option<&Look>) -> String {
     if let Some(run) = look.and_then(|look| look.failed_run.as_ref()) {
         return finding("next", part, run);
     }
     let name = &part.name;
     let (what, command, effect) = match look.filter(|look| !look.has_findings()) {
-        Some(look) if look.leaves_only_finish() => {
+        Some(look) if look.has_passed() => {
             let what = say!(
                 "{name} passes, but a few runs find few bugs",
                 "{name} 通过了，但是几次运行找不到多少错误"
             );
             (what, command("finish", part), finishes())
+        }
+        Some(look) if look.leaves_only_finish() => {
+            (why_incomplete(part, look), command("finish", part), finishes())
         }
         Some(look) => (why_incomplete(part, look), command("test", part), continues()),
         None => {
@@ -83,7 +87,7 @@ pub fn after_graded_tests(part: &Part, look: Option<&Look>) -> String {
 }
 
 /// Reminds the learner of a failed simulation of the second look.
-pub fn finding(label: &str, part: &Part, run: &FailedRun) -> String {
+pub(super) fn finding(label: &str, part: &Part, run: &FailedRun) -> String {
     let name = &part.name;
     let found = printable(&run.diagnosis.headline);
     let what = say!(
@@ -102,6 +106,9 @@ pub fn after_test(course: &Course, looks: &[(&Part, Option<Look>)]) -> String {
     for (part, look) in looks {
         let has_unit_tests = look.as_ref().is_some_and(|look| look.steps.has_passed());
         let mut steps = Level::of_steps(part, has_unit_tests);
+        if look.as_ref().is_some_and(|look| look.steps.stopped.is_some()) {
+            steps = Level::Open;
+        }
         if let Some(task) = open.iter().find(|task| task.part == part.name) {
             text += &paragraph("note", &open_task(task));
             steps = Level::Open;
@@ -130,8 +137,8 @@ fn open_task(task: &Task) -> String {
     let place = format!("{}:{}", short(&task.file).display(), task.line);
     match task.is_comment {
         true => say!(
-            "the TODO comment at {place} keeps its step open until you delete it",
-            "{place} 的 TODO 注释没有删掉，所以它的步骤仍然是未完成的"
+            "the TODO comment at {place} counts as an open task until you delete it",
+            "{place} 的 TODO 注释没有删掉，所以它仍然算是未完成的任务"
         ),
         false => say!("the task at {place} is still open", "{place} 的任务还没有完成"),
     }
@@ -145,7 +152,7 @@ pub fn what_is_left() -> String {
 
 /// Returns the last line of a finish that was interrupted.
 pub fn rest_of_finish(part: &Part) -> String {
-    let effect = say!("runs the remaining stages", "运行剩下的阶段");
+    let effect = say!("continues the finish", "继续 finish");
     line("next", &format!("{}  {effect}", command("finish", part)))
 }
 

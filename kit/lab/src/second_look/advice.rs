@@ -87,9 +87,9 @@ fn without_findings(course: &Course, part: &Part, look: &Look) -> String {
 }
 
 /// Names the parts after one whose look is incomplete.
-pub fn not_begun(parts: &[&str]) -> String {
+pub fn skipped_too(parts: &[&str]) -> String {
     let names = parts.join(", ");
-    paragraph("note", &say!("the second look at {names} has not begun", "{names} 的复查还没有开始"))
+    paragraph("note", &say!("skipped the second look at {names}", "跳过了 {names} 的复查"))
 }
 
 /// Lists the checks that a complete look has not run.

@@ -114,7 +114,6 @@ impl Search {
         // A newcomer's first command tests our own solution, which is not worth a longer build.
         let may_compile = !is_unedited_reference(part);
         look.is_of_reference = !may_compile;
-        look.failed_run = None;
         if may_compile {
             let artifacts = cargo.open_artifacts()?;
             look.steps = test_steps(part.student_crate(), part, &self.interrupt, &artifacts);
@@ -123,22 +122,27 @@ impl Search {
         for arguments in stages::of(course, part, common) {
             let mut tests = selected(course, &arguments)?;
             tests.retain(|selected| may_compile || selected.part.binary == part.binary);
+            let mut deadline = None;
             while look.failed_run.is_none() && !self.is_cancelled() {
                 tests.retain(|selected| look.lacks_seeds(&selected.test.name, arguments.runs()));
                 if tests.is_empty() {
                     break;
                 }
                 let session = Session::within(self.interrupt.clone(), &arguments, tests.clone());
-                if let Some(stop) = self.simulate(&session, &cargo, look)? {
-                    stops.push(stop);
-                    break;
+                let stop = self.simulate(&session, &cargo, &mut deadline, look)?;
+                match &stop {
+                    Some(Stop::Unclear(name)) => tests.retain(|it| it.test.name != *name),
+                    Some(_) => tests.clear(),
+                    None => {}
                 }
+                stops.extend(stop);
             }
         }
         look.is_complete = stops.is_empty() && look.steps.stopped.is_none();
         if !self.is_cancelled() {
-            // A stop by the clock lifts the deadline of the next command.
-            look.stop = stops.iter().find(|stop| stop.is_by_clock()).or(stops.first()).cloned();
+            // The next command needs the reason that it can do something about.
+            let rank = |stop: &Stop| (!stop.is_by_clock(), matches!(stop, Stop::Unclear(_)));
+            look.stop = stops.into_iter().min_by_key(rank);
         }
         Ok(())
     }
@@ -149,6 +153,7 @@ impl Search {
         &self,
         session: &Session,
         cargo: &Cargo,
+        deadline: &mut Option<Instant>,
         look: &mut Look,
     ) -> Result<Option<Stop>, CommandError> {
         let supervisor = &self.interrupt.supervisor;
@@ -157,7 +162,9 @@ impl Search {
         for test in &mut results.tests {
             test.done = look.passed.get(&test.name).cloned().unwrap_or_default();
         }
-        let deadline = self.has_deadline.then(|| Instant::now() + MAX_TIME_OF_STAGE);
+        // The time of a stage begins after its first build.
+        let deadline = *deadline.get_or_insert_with(|| Instant::now() + MAX_TIME_OF_STAGE);
+        let deadline = self.has_deadline.then_some(deadline);
         let is_overdue = || deadline.is_some_and(|deadline| Instant::now() > deadline);
         RunLoop::new(session, &built, deadline).run(&mut results, &mut |_, _| {
             if is_overdue() {
@@ -183,7 +190,9 @@ impl Search {
             |test: &TestResults| look.lacks_seeds(&test.name, session.arguments.runs());
         Ok(match results.tests.iter().any(lacks_seeds) && !self.is_cancelled() {
             false => None,
-            true if !was_overdue => Some(Stop::Fault(String::from("a simulation ended early"))),
+            true if !was_overdue => {
+                Some(Stop::Fault(say!("a simulation ended early", "一次模拟提前结束了")))
+            }
             true if is_machine_busy() => Some(Stop::BusyMachine),
             true => Some(Stop::Time),
         })
@@ -206,7 +215,7 @@ impl Search {
         }
         let runner = session.runner(built);
         let Some(is_confirmed) = is_confirmed(&runner, selected, run) else {
-            return Some(Stop::Fault(String::from("a failed run could not be repeated")));
+            return Some(Stop::Unclear(test));
         };
         if !is_confirmed {
             look.passed.entry(test).or_default().add(run.seed..run.seed + 1);
@@ -224,13 +233,14 @@ impl Search {
 }
 
 /// Whether a failure is due neither to chance, nor to a `static` that an earlier seed has changed.
-/// Returns `None` if a run that should show this has no result.
+/// Returns `None` if a run that should show this neither passes nor fails in the same way.
 fn is_confirmed(runner: &Runner, selected: &SelectedTest, run: &Run) -> Option<bool> {
     let cause = run.failure_cause();
     let fails_alone = |seed| {
         let outcome = runner.simulate_batch(selected, Seeds::one(seed), &runner.request).ok()?;
-        let other = outcome.results.first().filter(|other| other.verdict.is_telling())?;
-        Some(other.verdict.is_failure() && other.failure_cause().id == cause.id)
+        let other = outcome.results.first()?;
+        let is_alike = other.verdict.is_failure() && other.failure_cause().id == cause.id;
+        (is_alike || other.verdict == RunVerdict::Pass).then_some(is_alike)
     };
     let ran_alone = run.after_seeds == Some(Seeds::one(run.seed));
     let is_statistical = STATISTICAL_CAUSES.iter().any(|id| cause.is(*id));
