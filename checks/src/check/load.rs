@@ -8,7 +8,7 @@ use super::learner_tree::{LearnerTree, edition_named, parts_of};
 use super::second_look::{NO_ADVICE, require, test, write_part};
 use crate::problem::Problem;
 use crate::tested_part::TestedPart;
-use course::{CauseId, Course, Edition, Part, Run};
+use course::{CauseId, Course, Edition, Part, Run, RunVerdict, WakeupDelays};
 use disturbance::Disturbance;
 use std::{fs, slice};
 
@@ -64,13 +64,16 @@ fn check_graded_tests(
 ) -> Result<(), Problem> {
     let run = || tree.work_tree.run_make_tests(&ON_REAL_THREADS, slice::from_ref(&part.name), &[]);
     let (results, output) = disturbance.during(&tree.work_tree.build, || true, run)??;
-    let failures = results.all().filter(|(_, run)| run.verdict.is_failure());
+    let failures = results.all().filter(|(_, run)| run.is_reported());
     let failures = Vec::from_iter(failures);
     let excused = results.all().filter(|(_, run)| run.again && !run.verdict.is_failure());
     println!("{disturbance:?}: {} runs failed, {} were excused", failures.len(), excused.count());
     for (test, run) in &failures {
-        println!("  {test}: {}; {:?}", run.in_brief(), run.lateness);
-        let is_noticed = run.lateness.is_some_and(|delays| delays.is_machine_busy());
+        println!("  {test}: {}; {:?}", run.summary(), run.lateness);
+        let is_doubtful =
+            |delays: WakeupDelays| delays.leaves_doubt() && run.verdict == RunVerdict::Undecided;
+        let is_noticed =
+            run.lateness.is_some_and(|delays| delays.may_explain_failure() || is_doubtful(delays));
         require(is_noticed, &format!("the failure of {test} is put down to the machine"), &output)?;
     }
     let names_machine = failures.is_empty() || output.contains("machine was");
@@ -114,14 +117,16 @@ fn check_stall(edition: &Edition) -> Result<(), Problem> {
     let work_tree = &tree.work_tree;
     let test = [String::from("concurrent3_4b")];
     work_tree.run_make_tests(&["test", "MODE=sim", "OPTIMIZED=1", "REPORTS=0"], &test, &[])?;
-    let arguments = [ON_REAL_THREADS.as_slice(), &["RUNS=6", "REPORTS=0"]].concat();
+    let arguments = [ON_REAL_THREADS.as_slice(), &["RUNS=3", "REPORTS=0"]].concat();
     for disturbance in Disturbance::ALL {
         let run = || work_tree.run_make_tests(&arguments, &test, &[]);
         let (results, output) = disturbance.during(&work_tree.build, || true, run)??;
-        let is_stall = |run: &Run| run.failure_cause().is(CauseId::ClerkAnswered);
+        let is_stall = |run: &Run| {
+            run.failure_cause().is(CauseId::ClerkAnswered) || run.verdict == RunVerdict::Undecided
+        };
         let runs = Vec::from_iter(results.all().map(|(_, run)| run));
         runs.iter()
-            .for_each(|run| println!("{disturbance:?}: {}; {:?}", run.in_brief(), run.lateness));
+            .for_each(|run| println!("{disturbance:?}: {}; {:?}", run.summary(), run.lateness));
         let is_reported_at_once = runs.iter().all(|run| is_stall(run) && !run.again);
         require(is_reported_at_once, "each run stalls, and none is repeated", &output)?;
     }

@@ -32,6 +32,10 @@ const USUAL_SHARE_OF_LIMIT: f64 = 0.75;
 /// The network holds a call to a server that is down for up to 7 s, and an election may follow.
 const LONGEST_RECOVERY: Duration = Duration::from_secs(10);
 
+/// With delays during this share of a long wait, every message is slow, and a correct solution may
+/// stall too. One of ours does so in 4B, beside 30 busy loops that delay half of its wait.
+const DOUBTFUL_SHARE: f64 = 1.0 / 3.0;
+
 /// A wait of a test that has ended at its limit.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub struct MissedLimit {
@@ -71,8 +75,15 @@ impl WakeupDelays {
         self.is_machine_busy() && self.unexplained_limit().is_none()
     }
 
-    /// Returns the missed limit in seconds, if a correct solution would have met it despite the
-    /// delays.
+    /// Whether the delays are too short to excuse a missed limit, but too many to blame the code.
+    pub fn leaves_doubt(&self) -> bool {
+        let is_much = |it: MissedLimit| it.late_seconds >= it.seconds * DOUBTFUL_SHARE;
+        self.is_machine_busy()
+            && self.unexplained_limit().is_some()
+            && self.missed_limit.is_some_and(is_much)
+    }
+
+    /// Returns the missed limit in seconds, if the delays have left enough time to meet it.
     fn unexplained_limit(&self) -> Option<f64> {
         let MissedLimit { seconds, late_seconds } = self.missed_limit?;
         let needed = (seconds * USUAL_SHARE_OF_LIMIT).min(LONGEST_RECOVERY.as_secs_f64());
@@ -102,7 +113,9 @@ impl fmt::Display for WakeupDelays {
             "threads woke up to {worst_seconds:.2} s late ({late_wakeups} {times} by more than \
              {limit} ms)"
         )?;
-        if let Some(seconds) = self.unexplained_limit().filter(|_| self.is_machine_busy()) {
+        if let Some(seconds) =
+            self.unexplained_limit().filter(|_| self.is_machine_busy() && !self.leaves_doubt())
+        {
             return write!(
                 f,
                 ": the machine was busy, but that cannot explain a wait of {seconds:.0} s"
@@ -142,7 +155,7 @@ mod tests {
             (0.05, 0.2, 2.0, true),
             (0.05, 3.0, 10.0, true),
             (0.7, 0.7, 10.0, true),
-            (0.7, 28.0, 60.0, false),
+            (0.7, 15.0, 60.0, false),
             (0.7, 55.0, 60.0, true),
             (12.0, 12.0, 60.0, true),
         ] {
@@ -150,6 +163,15 @@ mod tests {
             assert_eq!(delays.may_explain_failure(), is_explained, "{delays:?}");
             assert_eq!(delays.to_string().contains("cannot explain"), !is_explained, "{delays}");
         }
+    }
+
+    #[test]
+    fn constant_delays_neither_excuse_a_stall_nor_prove_it() {
+        let constant = delays(0.2, 30.0, Some(60.0));
+        assert!(constant.leaves_doubt() && !constant.may_explain_failure());
+        assert!(!constant.to_string().contains("cannot explain"), "{constant}");
+        assert!(!delays(0.2, 15.0, Some(60.0)).leaves_doubt());
+        assert!(!delays(0.2, 55.0, Some(60.0)).leaves_doubt(), "it is repeated");
     }
 
     #[test]

@@ -34,7 +34,7 @@ impl Exit {
             Exit::Undecided => (
                 2,
                 "undecided",
-                "none failed, but one has no run, or its history is too hard to check",
+                "none failed, but one has no run or no verdict, as on a very busy machine",
             ),
             Exit::NotBuilt => (3, "not-built", "the code does not compile"),
             Exit::KitFault => {

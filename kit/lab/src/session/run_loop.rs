@@ -142,7 +142,10 @@ impl<'l> RunLoop<'l> {
         };
         let work = |job: Job| {
             let runs = match runner.request.mode {
-                Mode::Os | Mode::Process => vec![runner.run(&tests[job.test], job.first, None)?],
+                Mode::Os | Mode::Process => {
+                    let run = runner.run(&tests[job.test], job.first, None)?;
+                    vec![runner.settle_doubt(&tests[job.test], run, self.built.profile)]
+                }
                 Mode::Sim => runner.run_seeds(&tests[job.test], job)?,
             };
             // Only stress puts back the seeds that were not simulated. A fault of the machine could

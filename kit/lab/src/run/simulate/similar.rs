@@ -21,6 +21,23 @@ const MAX_TIME: Duration = Duration::from_secs(3);
 pub(super) const THOROUGH_FACTOR: u32 = 10;
 
 impl Runner<'_> {
+    /// Makes a stall on a very busy machine undecided, unless a simulation stalls too. A repetition
+    /// cannot decide that, because a solution that stalls in a few runs would pass it.
+    pub fn settle_doubt(&self, selected: &SelectedTest, run: Run, profile: Profile) -> Run {
+        let is_doubtful = run.lateness.is_some_and(|delays| delays.leaves_doubt());
+        if !run.verdict.is_failure() || !is_doubtful {
+            return run;
+        }
+        if self.search_seed(selected, &run, profile).1.is_some() {
+            return run;
+        }
+        let what = String::from(
+            "a wait has timed out, but the machine was too busy for a verdict; test again when it \
+             is idle",
+        );
+        Run { verdict: RunVerdict::Undecided, what: Some(what), cause: None, ..run }
+    }
+
     /// Simulates the seeds from 0 on, for as long as a diagnosis can wait. Also returns the run of
     /// the seed that it has found.
     pub fn search_seed(
