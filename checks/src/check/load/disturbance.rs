@@ -3,7 +3,7 @@
 use rustix::process::{Pid, Signal, kill_process};
 use std::hint::spin_loop;
 use std::path::Path;
-use std::process::{self, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use std::{fs, thread};
@@ -93,17 +93,18 @@ fn tests_in(build: &Path) -> Vec<Pid> {
     tests
 }
 
-/// Returns the cores of this process as a list, such as `0-3,6`.
+/// Returns the cores of the calling thread as a list, such as `0-3,6`.
 fn allowed_cores() -> Result<String, String> {
-    let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
+    let status = fs::read_to_string("/proc/thread-self/status").unwrap_or_default();
     let cores = status.lines().find_map(|line| line.strip_prefix("Cpus_allowed_list:"));
     Ok(cores.ok_or("this check needs Linux")?.trim().to_owned())
 }
 
-/// Confines this process to these cores. Its later threads and children inherit them.
+/// Confines the calling thread to these cores. Its later threads and children inherit them.
 fn use_cores(cores: &str) -> Result<(), String> {
+    let thread = fs::read_link("/proc/thread-self").map_err(|error| error.to_string())?;
     let mut taskset = Command::new("taskset");
-    taskset.args(["--all-tasks", "--cpu-list", "--pid", cores, &process::id().to_string()]);
+    taskset.args(["--cpu-list", "--pid", cores]).args(thread.file_name());
     match taskset.stdout(Stdio::null()).status() {
         Ok(status) if status.success() => Ok(()),
         Ok(status) => Err(format!("taskset has failed: {status}")),
