@@ -27,6 +27,7 @@ mod processes;
 pub mod programs;
 mod published_rafts;
 mod quiet;
+mod races;
 mod real_files;
 mod records;
 mod reference;

@@ -3,7 +3,7 @@
 use crate::problem::Problem;
 use course::{Edition, Part};
 use serde_json::Value;
-use staff::work_tree::WorkTree;
+use staff::work_tree::{WorkTree, combined_output};
 use std::path::PathBuf;
 use std::{fmt, fs, slice};
 
@@ -12,6 +12,8 @@ pub struct TestedPart {
     /// The runner's file about its second look, or `Null` after a failure.
     look: Value,
     pub output: String,
+    /// The standard output alone, without the lines of the compiler and of make.
+    pub reports: String,
 }
 
 impl TestedPart {
@@ -44,17 +46,23 @@ impl TestedPart {
         settings: &[&str],
     ) -> Result<TestedPart, Problem> {
         let file = file_of_look(work_tree, edition, part);
-        let is_on_raft = !["mr", "raft", "kvsrv1"].contains(&part.student_crate());
-        let build = if is_on_raft { "OPTIMIZED=1" } else { "OPTIMIZED=0" };
+        let build = if TestedPart::is_optimized(part) { "OPTIMIZED=1" } else { "OPTIMIZED=0" };
         let arguments = [&["test", "MODE=sim", "SEED=0", "FIRST=1", build], settings].concat();
         let (results, output) =
-            work_tree.run_make_tests(&arguments, slice::from_ref(&part.name), &[])?;
+            work_tree.make_tests_output(&arguments, slice::from_ref(&part.name), &[])?;
+        let reports = String::from_utf8_lossy(&output.stdout).into_owned();
+        let output = combined_output(&output);
         let has_passed = results.ended == "passed";
         let look = fs::read(&file).ok().and_then(|text| serde_json::from_slice(&text).ok());
         if look.is_none() && results.ended != "failed" {
             return Err(Problem::Found(format!("neither a failure nor a second look:\n{output}")));
         }
-        Ok(TestedPart { has_passed, look: look.unwrap_or_default(), output })
+        Ok(TestedPart { has_passed, look: look.unwrap_or_default(), output, reports })
+    }
+
+    /// Whether the part's graded tests use the optimized build on real threads.
+    pub fn is_optimized(part: &Part) -> bool {
+        !["mr", "raft", "kvsrv1"].contains(&part.student_crate())
     }
 
     /// Whether every check of the second look has had a clear result.

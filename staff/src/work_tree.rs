@@ -307,7 +307,7 @@ pub fn remove(folder: &Path) -> Result<(), String> {
 }
 
 /// Returns the output of a program: its standard output, then its standard error.
-fn combined_output(output: &Output) -> String {
+pub fn combined_output(output: &Output) -> String {
     let [out, err] = [&output.stdout, &output.stderr].map(|said| String::from_utf8_lossy(said));
     format!("{out}{err}").trim_end().to_owned()
 }

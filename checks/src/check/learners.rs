@@ -6,7 +6,7 @@
 
 use super::learner_tree::{LearnerTree, Stop, parts_of};
 use super::programs::{empty_folder, run};
-use super::{CheckRun, own_threads, screens};
+use super::{CheckRun, own_threads, races, screens};
 use crate::problem::Problem;
 use checks::tree::{files_below, read_text, root, write_file};
 use course::{Course, Edition, Part};
@@ -73,7 +73,8 @@ fn try_answer(tree: &mut LearnerTree, part: &Part, step: usize) -> Result<Option
     Ok((!fits).then_some(row))
 }
 
-/// Checks that the diffs still apply to the skeleton, and the bugs of [`screens`] to the result.
+/// Checks that the diffs still apply to the skeleton, and the bugs of [`screens`] and [`races`] to
+/// the result.
 pub fn check_patches(_: &CheckRun) -> Result<(), Problem> {
     editions::all()?.iter().try_for_each(check_patches_of)?;
     screens::planted_trees().map(drop)
@@ -92,6 +93,7 @@ fn check_patches_of(edition: &Edition) -> Result<(), Problem> {
         return Ok(());
     }
     own_threads::check_patch(&tree.sources, edition)?;
+    races::check_patches(&tree, edition)?;
     // The grader knows only the edition that this program has loaded.
     check_notices_of_copies(tree, &own)
 }
@@ -153,8 +155,11 @@ pub fn after_step(
 
 /// Whether a source fits both editions. The steps' tests are named after one edition's parts.
 pub fn is_shared(path: &Path) -> bool {
-    let is_of_steps = path.with_extension("").iter().any(|name| name == "steps");
-    (path.starts_with("raft") || path.starts_with("rsm")) && !is_of_steps
+    (path.starts_with("raft") || path.starts_with("rsm")) && !is_of_step_tests(path)
+}
+
+pub fn is_of_step_tests(path: &Path) -> bool {
+    path.with_extension("").iter().any(|name| name == "steps")
 }
 
 pub fn patched(before: &Sources, diff: &str) -> Result<Sources, Problem> {

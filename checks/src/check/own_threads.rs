@@ -112,6 +112,12 @@ fn expect_stop(tree: &LearnerTree, part: &Part, expected: &Stop) -> Result<(), P
     require(stop == *expected, &claim, &format!("{stop:?}"))
 }
 
+/// Returns the solution with the event loop, after all parts except optional ones.
+pub fn whole_solution(skeleton: &Sources, edition: &Edition) -> Result<Sources, Problem> {
+    let is_later = |part: &&Part| !part.name.starts_with('2') && !part.on_request;
+    parts_of(edition).filter(is_later).try_fold(with_own_threads(skeleton, edition)?, after_part)
+}
+
 fn with_own_threads(skeleton: &Sources, edition: &Edition) -> Result<Sources, Problem> {
     let sources = parts_before_page(edition).try_fold(skeleton.clone(), after_part)?;
     let diff = read_text(&root().join(PATCH_FILE))?;

@@ -109,7 +109,7 @@ fn write_screen(tree: &WorkTree, name: &str, bug: &Bug, folder: &Path) -> Result
     if has_passed || !output.lines().any(|line| has_label(line, "FAIL")) {
         return Err(format!("the test does not fail; choose another seed in {FOLDER}/bugs.toml"));
     }
-    write_file(&folder.join(format!("{name}.txt")), last_screen(&output))
+    write_file(&folder.join(format!("{name}.txt")), last_screen(&output, ROWS))
 }
 
 /// Returns whether the bug's test passes with this switch. Both outputs go to `file`, in order.
@@ -128,7 +128,7 @@ fn simulate(tree: &WorkTree, bug: &Bug, switch: &str, file: &Path) -> Result<boo
 }
 
 /// Returns what a terminal shows in the end: long lines wrap, and the prompt takes the last row.
-fn last_screen(output: &str) -> String {
+pub fn last_screen(output: &str, height: usize) -> String {
     let mut rows = Vec::new();
     for line in output.lines().chain(["$"]) {
         let characters: Vec<char> = line.chars().collect();
@@ -137,13 +137,13 @@ fn last_screen(output: &str) -> String {
         }
         rows.extend(characters.chunks(COLUMNS).map(String::from_iter));
     }
-    rows[rows.len().saturating_sub(ROWS)..].join("\n") + "\n"
+    rows[rows.len().saturating_sub(height)..].join("\n") + "\n"
 }
 
 #[test]
 fn wrapped_lines_and_the_prompt_push_rows_off_the_screen() {
     let full = "–".repeat(COLUMNS);
     let empty = "\n".repeat(ROWS - 3);
-    let screen = last_screen(&format!("gone\n{full}rest\n{empty}"));
+    let screen = last_screen(&format!("gone\n{full}rest\n{empty}"), ROWS);
     assert_eq!(screen, format!("{full}\nrest\n{empty}$\n"));
 }

@@ -5,7 +5,7 @@ use super::{
     answers, failure_path, learner_loop, learners, systems, test_programs, upgrades, valgrind,
 };
 use super::{compatibility, editions, grading, hunts, layouts, originals, packages, platforms};
-use super::{load, own_threads, published_rafts, second_look};
+use super::{load, own_threads, published_rafts, races, second_look};
 use super::{quiet, records, reference, samples, screens, sources, stand_ins, stored_reports};
 use crate::check_course::tree_names;
 use crate::cli::{Arguments, Command};
@@ -144,6 +144,7 @@ pub const STEPS: &[Step] = &[
     on_request("rewrite-reports", Alone, stored_reports::rewrite),
     on_request("mutants", Handout, second_look::measure_mutants),
     on_request("screens", Handout, screens::write_all),
+    on_request("races", Handout, races::measure).each(races::all_cases),
 ];
 
 const fn on_request(name: &'static str, lane: Lane, run: Run) -> Step {

@@ -25,9 +25,10 @@
 
 mod fields;
 
+pub use fields::Fields;
+
 use super::firing;
 use course::{CauseId, Course, Part, edition, student_crates};
-use fields::Fields;
 use handout::files::{about, files_below, root};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;

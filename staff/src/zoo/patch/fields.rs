@@ -25,6 +25,11 @@ pub struct Fields(Vec<(String, String)>);
 
 impl Fields {
     pub fn read(text: &str) -> Result<Fields, String> {
+        Fields::read_with(text, &FIELDS)
+    }
+
+    /// Reads a header that may have only the `known` fields.
+    pub fn read_with(text: &str, known: &[&str]) -> Result<Fields, String> {
         let mut fields: Vec<(String, String)> = Vec::new();
         for line in text.lines().take_while(|line| !line.is_empty()) {
             match (line.starts_with(' '), line.split_once(": "), fields.last_mut()) {
@@ -36,8 +41,8 @@ impl Fields {
                 }
             }
         }
-        if let Some((field, _)) = fields.iter().find(|(field, _)| !FIELDS.contains(&&**field)) {
-            let known = FIELDS.join(", ");
+        if let Some((field, _)) = fields.iter().find(|(field, _)| !known.contains(&&**field)) {
+            let known = known.join(", ");
             return Err(format!("there is no field {field:?}; the fields are {known}"));
         }
         Ok(Fields(fields))
