@@ -1,11 +1,14 @@
 //! Simulates any program: runs it with many seeds, and reports the first that fails.
 
-mod columns;
+#[cfg(unix)]
+pub(crate) mod callers;
 mod earlier;
 #[cfg(unix)]
 mod fork_server;
+mod operations;
 mod report;
 mod runner;
+mod text;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,7 +22,7 @@ pub use earlier::simulate;
 use report::Describe;
 #[cfg(unix)]
 pub(crate) use report::exit_if_stuck_in_own_process;
-pub(crate) use report::{complete_failure, note_foreign_lock_wait, report_pass};
+pub(crate) use report::{FailureScene, note_foreign_lock_wait, on_first_failure, report_pass};
 use runner::{RunOutput, SeedRunner};
 
 /// The size of std's stacks.
@@ -58,7 +61,7 @@ pub struct Simulation {
     late: Option<LateKind>,
     leftovers: LeftoverThreads,
     on_failure: fn(u64, &Failure),
-    describe: Describe,
+    describe: Option<Describe>,
     purpose: Option<RunPurpose>,
 }
 
@@ -82,7 +85,7 @@ impl Simulation {
             late: None,
             leftovers: if cfg!(unix) { LeftoverThreads::Exit } else { LeftoverThreads::Stay },
             on_failure: |_, _| {},
-            describe: |failure, _| failure.to_string(),
+            describe: None,
             purpose: None,
         }
     }
@@ -144,8 +147,9 @@ impl Simulation {
     /// Runs `body` once for each seed.
     ///
     /// # Panics
-    /// At the first seed that fails, with a report of the failure and the last events of each
-    /// thread.
+    /// At the first seed that fails, with a report of the failure and the last operations. To find
+    /// the callers of those operations, that seed runs a second time, unless it has run in this
+    /// process.
     #[track_caller]
     pub fn run<F>(&self, seeds: impl IntoIterator<Item = u64>, body: F)
     where
@@ -172,7 +176,7 @@ impl Simulation {
         body: impl Fn() + Clone + Send + 'static,
         describe: fn(&Failure, &FailureClues) -> String,
     ) -> Result<(), String> {
-        let runner = SeedRunner::new(Simulation { describe, ..self }, body);
+        let runner = SeedRunner::new(Simulation { describe: Some(describe), ..self }, body);
         let ended = runner.run_each(&mut seeds.into_iter(), &mut RunOutput::printed());
         ended.map_err(|(_, failure)| failure.report)
     }

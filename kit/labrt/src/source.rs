@@ -162,6 +162,15 @@ pub fn owner_of(file: &Path) -> Owner {
     if is_absolute(&text) { owner_outside_workspace(file) } else { declared_owner(file) }
 }
 
+/// Whether a file is the user's. Its path is as the compiler or a backtrace names it.
+pub(crate) fn is_users_file(file: &str) -> bool {
+    owner_of(&from_workspace_root(file)) == Owner::User
+}
+
+pub(crate) fn is_users_site(site: &Location<'_>) -> bool {
+    is_users_file(site.file())
+}
+
 fn owner_outside_workspace(file: &Path) -> Owner {
     match declaration_around(file) {
         // A declared folder may contain vendored libraries, or be in a vendored package itself.

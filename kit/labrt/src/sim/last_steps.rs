@@ -8,29 +8,25 @@ use std::io;
 use std::ptr::{self, NonNull};
 use std::sync::OnceLock;
 
-use super::trace::{EVENTS_IN_REPORT, Event};
+use super::trace::{Event, KEPT_EVENTS};
+use crate::simulate::callers;
 use crate::spin_lock::SpinLock;
-use crate::thread_info::ThreadInfo;
+use crate::thread_info::{ThreadInfo, ThreadLabel};
 
 /// One slot is never read, because the process may have ended while it wrote that slot.
-const SLOTS: usize = EVENTS_IN_REPORT + 1;
-
-const MAX_NAME_BYTES: usize = 120;
+const SLOTS: usize = KEPT_EVENTS + 1;
 
 #[derive(Clone, Copy)]
 struct Page {
     event_count: usize,
     events: [Option<Event>; SLOTS],
-    /// The number of the running thread in its world, or 0 before the first thread runs.
-    thread: u64,
-    /// The name of that thread, followed by zeros.
-    name: [u8; MAX_NAME_BYTES],
+    /// The running thread, or `None` before the first thread runs.
+    thread: Option<ThreadLabel>,
 }
 
-const EMPTY: Page =
-    Page { event_count: 0, events: [None; SLOTS], thread: 0, name: [0; MAX_NAME_BYTES] };
+const EMPTY: Page = Page { event_count: 0, events: [None; SLOTS], thread: None };
 
-/// The page, if this process exists for one run. The watchdog reads it from another thread.
+/// The page, if this process exists for one run.
 static OWN: OnceLock<SpinLock<LastSteps>> = OnceLock::new();
 
 /// A page that all later copies of this process share.
@@ -63,22 +59,21 @@ impl LastSteps {
     }
 
     fn read(&self) -> Page {
-        // SAFETY: the page is mapped. Its run has ended, or the caller holds the lock of `OWN`.
+        // SAFETY: the page is mapped. Its run has ended.
         unsafe { self.0.read_volatile() }
     }
 
-    /// The number and the name of the thread that ran last.
-    pub(crate) fn running_thread(&self) -> Option<(u64, String)> {
-        let Page { thread, name, .. } = self.read();
-        let name = String::from_utf8_lossy(&name).trim_end_matches('\0').to_owned();
-        (thread != 0).then_some((thread, name))
+    /// The thread that ran last.
+    pub(crate) fn running_thread(&self) -> Option<ThreadLabel> {
+        self.read().thread
     }
 
-    /// The last events, oldest first.
-    pub(crate) fn events(&self) -> Vec<Event> {
+    /// The last events, oldest first, and the number of all events.
+    pub(crate) fn events(&self) -> (Vec<Event>, usize) {
         let Page { event_count, events, .. } = self.read();
-        let first = event_count.saturating_sub(EVENTS_IN_REPORT);
-        (first..event_count).filter_map(|number| events[number % SLOTS]).collect()
+        let first = event_count.saturating_sub(KEPT_EVENTS);
+        let last = (first..event_count).filter_map(|number| events[number % SLOTS]);
+        (last.collect(), event_count)
     }
 }
 
@@ -89,34 +84,25 @@ impl Drop for LastSteps {
     }
 }
 
-/// The last events of this process, if it exists for one run.
-pub(crate) fn events_of_this_process() -> Vec<Event> {
-    OWN.get().map(|steps| steps.lock().events()).unwrap_or_default()
-}
-
 pub(super) fn record_event(event: Event) {
     let Some(steps) = OWN.get().map(SpinLock::lock) else { return };
     let page = steps.0.as_ptr();
     // SAFETY: the page is mapped and locked. Volatile writes keep their order, so an event counts
     // only when it is complete.
-    unsafe {
+    let number = unsafe {
         let count = (*page).event_count;
         (&raw mut (*page).events[count % SLOTS]).write_volatile(Some(event));
         (&raw mut (*page).event_count).write_volatile(count + 1);
-    }
+        count
+    };
+    drop(steps);
+    callers::on_event(number);
 }
 
 pub(super) fn record_running_thread(thread: &ThreadInfo) {
     let Some(steps) = OWN.get() else { return };
-    let mut name = [0; MAX_NAME_BYTES];
-    for (slot, byte) in name.iter_mut().zip(thread.name().bytes()) {
-        *slot = byte;
-    }
+    let label = ThreadLabel::of(thread);
     let steps = steps.lock();
-    let page = steps.0.as_ptr();
     // SAFETY: the page is mapped and locked.
-    unsafe {
-        (&raw mut (*page).name).write_volatile(name);
-        (&raw mut (*page).thread).write_volatile(thread.id);
-    }
+    unsafe { (&raw mut (*steps.0.as_ptr()).thread).write_volatile(Some(label)) };
 }

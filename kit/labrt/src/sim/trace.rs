@@ -7,6 +7,7 @@
 use std::collections::VecDeque;
 use std::io::Write;
 
+use crate::thread_info::{ThreadInfo, ThreadLabel};
 use crate::wait::{Site, file_line};
 
 /// What a thread did.
@@ -49,14 +50,14 @@ pub(crate) type ObjectNumber = u32;
 /// The object that all operations of the test harness touch, so that their order counts.
 pub(crate) const HARNESS_OBJECT: ObjectNumber = ObjectNumber::MAX;
 
-/// The number of events that a report shows.
-pub(super) const EVENTS_IN_REPORT: usize = 30;
+/// The number of events that are kept for a report, in which equal ones share a row.
+pub(super) const KEPT_EVENTS: usize = 100;
 
 /// What a thread did, when (in nanoseconds) and where.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct Event {
     pub(crate) now: u64,
-    pub(crate) thread: u64,
+    pub(crate) thread: ThreadLabel,
     pub(crate) op: Op,
     pub(crate) site: Site,
 }
@@ -73,7 +74,7 @@ pub(super) struct Trace {
 impl Trace {
     pub(super) fn new(text: Option<Box<dyn Write + Send>>, keeps_last: bool) -> Trace {
         let is_kept = keeps_last || text.is_some();
-        let last = keeps_last.then(|| VecDeque::with_capacity(EVENTS_IN_REPORT));
+        let last = keeps_last.then(|| VecDeque::with_capacity(KEPT_EVENTS));
         // The offset basis of FNV-1a.
         Trace { hash: 0xcbf2_9ce4_8422_2325, event_count: 0, text, recent_events: last, is_kept }
     }
@@ -107,11 +108,12 @@ impl Trace {
     fn write(&mut self, now: u64, thread: u64, op: Op, object: ObjectNumber, site: Option<Site>) {
         if let (Some(last), Some(site)) = (&mut self.recent_events, site)
             && !matches!(op, Op::Unlock | Op::Done)
+            && let Some(running) = ThreadInfo::try_current()
         {
-            if last.len() == EVENTS_IN_REPORT {
+            if last.len() == KEPT_EVENTS {
                 last.pop_front();
             }
-            let event = Event { now, thread, op, site };
+            let event = Event { now, thread: ThreadLabel::of(running), op, site };
             last.push_back(event);
             #[cfg(unix)]
             super::last_steps::record_event(event);

@@ -21,7 +21,7 @@ use crate::sim::world_rules::RunPurpose;
 /// the threads that still sleep are unwound, so `unsafe` code must expect a panic from `sleep`.
 ///
 /// # Panics
-/// At the first seed that fails, with a report of the failure and the last events of each thread.
+/// At the first seed that fails, with a report of the failure and the last operations.
 #[deprecated(
     note = "use `Simulation::new().run(..)`, or `Simulation::new().in_this_process().run(..)` to \
             collect results; `simulate` may run a seed three times, and leaves statics changed"

@@ -23,7 +23,6 @@ use std::process::ExitStatus;
 use std::thread;
 use std::time::Duration;
 
-use super::columns::events_in_columns;
 use super::report::{self, RunFailure, Verdict};
 use super::runner::{FirstFailure, RunOutput};
 use crate::fork::{ChildProcess, exit_immediately, fork};
@@ -33,7 +32,7 @@ use crate::thread_info::ThreadInfo;
 use system::{on_bare_thread, unnamed_file};
 
 /// Runs a seed from the calling thread.
-type RunSeed<'a> = &'a dyn Fn(u64) -> Result<(), RunFailure>;
+pub(super) type RunSeed<'a> = &'a dyn Fn(u64) -> Result<(), RunFailure>;
 
 /// How long the first fork server may take to get ready. Each further one may take twice as long.
 const FIRST_READY_TIMEOUT: Duration = Duration::from_millis(100);
@@ -82,21 +81,20 @@ fn run_until_certain(
             Some((_, text)) => String::from_utf8_lossy(text).into_owned(),
             None => describe_crash(status, &ready.files.last_steps),
         };
+        let (events, event_count) = ready.files.last_steps.events();
         *server = Some(ready);
         let follows_short_timeout = verdict == Some(Verdict::FailedAfterShortTimeout as u8);
         return Ok(match verdict {
             Some(verdict) if verdict == Verdict::Passed as u8 => Ok(()),
-            _ => Err(RunFailure { report, follows_short_timeout }),
+            _ => Err(RunFailure { report, events, event_count, follows_short_timeout }),
         });
     }
 }
 
 /// The report of a run that could not write its own.
 fn describe_crash(status: ExitStatus, steps: &LastSteps) -> String {
-    let thread = steps.running_thread();
-    let thread = thread.map(|(number, name)| format!("  thread   {name} (thread {number})\n"));
-    let events = events_in_columns(&steps.events());
-    format!("the run ended its process ({status})\n{}\n{events}", thread.unwrap_or_default())
+    let thread = steps.running_thread().map(|thread| format!("  thread   {thread}\n"));
+    format!("the run ended its process ({status})\n{}", thread.unwrap_or_default())
 }
 
 struct ForkServer {
@@ -187,7 +185,7 @@ fn touch_global_locks() -> io::Result<()> {
     drop((ThreadInfo::all(), std::env::var_os("RUST_BACKTRACE")));
     std::panic::set_hook(std::panic::take_hook());
     system::touch_allocator_locks();
-    drop(thread::Builder::new().spawn(std::backtrace::Backtrace::capture)?.join());
+    drop(thread::Builder::new().spawn(std::backtrace::Backtrace::force_capture)?.join());
     Ok(())
 }
 

@@ -2,14 +2,16 @@
 
 use std::fs::File;
 use std::io::Write;
-use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 
-use super::columns::events_in_columns;
+use super::text::{describe, note};
 use crate::sim::Engine;
 use crate::sim::guard::bypass;
+use crate::sim::trace::Event;
 use crate::sim::world_rules::LeftoverThreads;
-use crate::world::{Failure, FailureClues, FailureKind};
+use crate::world::{Failure, FailureClues, FailureKind, World};
 
 /// The first byte of a report's file. A run that has not written it has not ended by itself.
 #[derive(Clone, Copy)]
@@ -23,26 +25,33 @@ pub(super) enum Verdict {
 }
 
 /// How a run failed.
+#[derive(Default)]
 pub(super) struct RunFailure {
+    /// The report without the list of operations.
     pub(super) report: String,
+    /// The last events, oldest first.
+    pub(super) events: Vec<Event>,
+    /// The number of all events, if the run had its own process.
+    #[cfg(unix)]
+    pub(super) event_count: usize,
     /// A thread panicked after a short timeout, which late threads may have caused.
     pub(super) follows_short_timeout: bool,
 }
 
 impl From<String> for RunFailure {
     fn from(report: String) -> RunFailure {
-        RunFailure { report, follows_short_timeout: false }
+        RunFailure { report, ..RunFailure::default() }
     }
 }
 
-const STATICS_NOTE: &str = "  note     this run shares its statics with other runs and tests; \
-                            `Simulation::new().run(..)` gives it its own\n";
+const STATICS_NOTE: &str = "this run shares its statics with other runs and tests; \
+                            `Simulation::new().run(..)` gives it its own";
 
 /// Where the report goes, if this process exists for one run.
 static REPORT_FILE: OnceLock<File> = OnceLock::new();
 
 /// The seed of this process's only run, and the functions to call before a failure ends it.
-pub(super) static FAILURE_HOOK: OnceLock<(u64, FailureHook, Describe)> = OnceLock::new();
+pub(super) static FAILURE_HOOK: OnceLock<(u64, FailureHook, Option<Describe>)> = OnceLock::new();
 
 pub(super) type FailureHook = fn(u64, &Failure);
 
@@ -56,58 +65,67 @@ pub(crate) fn note_foreign_lock_wait() {
     WAITED_FOR_FOREIGN_LOCK.fetch_or(REPORT_FILE.get().is_some(), Ordering::Relaxed);
 }
 
-/// Adds the last events to a world's first failure. If the process exists only for this world, it
-/// ends here, before a destructor can abort it.
-pub(crate) fn complete_failure(engine: &Engine, mut failure: Failure) -> Failure {
-    if engine.rules.is_for_any_program() {
-        let mut backtrace = failure.backtrace.unwrap_or_default();
-        let may_be_shared = matches!(failure.kind, FailureKind::Deadlock | FailureKind::Misuse);
-        if may_be_shared && engine.rules.leftovers == LeftoverThreads::Stay {
-            backtrace += STATICS_NOTE;
-        }
-        let lateness = engine.total_lateness();
-        if !lateness.is_zero() {
-            backtrace += &format!(
-                "  note     threads were late by {lateness:.1?} in all, as real ones may be; \
-                 `Simulation::late` sets that\n"
-            );
-        }
-        failure.backtrace =
-            Some(format!("{backtrace}\n{}", events_in_columns(&engine.last_events())));
+/// What the engine knew at a world's first failure. Only the world's own threads can ask it.
+pub(crate) struct FailureScene {
+    pub(super) events: Vec<Event>,
+    lateness: Duration,
+}
+
+pub(super) fn describe_with_notes(world: &World, failure: &Failure) -> String {
+    let mut text = describe(failure);
+    let may_be_shared = matches!(failure.kind, FailureKind::Deadlock | FailureKind::Misuse);
+    let shares_statics = |engine: &Arc<Engine>| engine.rules.leftovers == LeftoverThreads::Stay;
+    if may_be_shared && world.engine().is_some_and(shares_statics) {
+        text += &note(STATICS_NOTE);
     }
-    let follows_short_timeout = engine.world().follows_short_timeout();
+    let lateness = world.scene.get().map_or(Duration::ZERO, |scene| scene.lateness);
+    if !lateness.is_zero() {
+        text += &note(&format!(
+            "threads were late by {lateness:.1?} in all, as real ones may be; `Simulation::late` \
+             sets that"
+        ));
+    }
+    text
+}
+
+/// Keeps the scene of a world's first failure. If the process exists only for this world, it ends
+/// here, before a destructor can abort it.
+pub(crate) fn on_first_failure(engine: &Engine, failure: &Failure) {
+    let world = engine.world();
+    let scene = FailureScene { events: engine.last_events(), lateness: engine.total_lateness() };
+    world.scene.get_or_init(|| scene);
+    let follows_short_timeout = world.follows_short_timeout();
     let verdict =
         if follows_short_timeout { Verdict::FailedAfterShortTimeout } else { Verdict::Failed };
-    exit_if_own_process(&failure, &engine.world().clues(), verdict);
-    failure
+    exit_with_failure(failure, &world.clues(), verdict, || describe_with_notes(&world, failure));
 }
 
 /// Reports a thread that never reaches a scheduling point, and ends the process, if it exists only
 /// for this run. The caller is not a thread of the run.
 #[cfg(unix)]
 pub(crate) fn exit_if_stuck_in_own_process(failure: &Failure) {
-    let events = events_in_columns(&crate::sim::last_steps::events_of_this_process());
-    let backtrace = format!("{}\n{events}", failure.backtrace.as_deref().unwrap_or_default());
-    exit_if_own_process(
-        &Failure { backtrace: Some(backtrace), ..failure.clone() },
-        &FailureClues::default(),
-        Verdict::Failed,
-    );
+    exit_with_failure(failure, &FailureClues::default(), Verdict::Failed, || describe(failure));
 }
 
 /// Reports the failure and ends the process, if it exists only for this run.
-fn exit_if_own_process(failure: &Failure, clues: &FailureClues, verdict: Verdict) {
-    let is_doubtful = WAITED_FOR_FOREIGN_LOCK.load(Ordering::Relaxed);
-    if REPORT_FILE.get().is_some() {
-        let report = match FAILURE_HOOK.get() {
-            Some((seed, hook, describe)) => bypass(|| {
-                hook(*seed, failure);
-                describe(failure, clues)
-            }),
-            None => failure.to_string(),
-        };
-        report_and_exit(if is_doubtful { Verdict::Doubtful } else { verdict }, &report);
+fn exit_with_failure(
+    failure: &Failure,
+    clues: &FailureClues,
+    verdict: Verdict,
+    default_report: impl FnOnce() -> String,
+) {
+    if REPORT_FILE.get().is_none() {
+        return;
     }
+    let is_doubtful = WAITED_FOR_FOREIGN_LOCK.load(Ordering::Relaxed);
+    let report = bypass(|| {
+        let own_report = FAILURE_HOOK.get().and_then(|(seed, hook, describe)| {
+            hook(*seed, failure);
+            describe.map(|describe| describe(failure, clues))
+        });
+        own_report.unwrap_or_else(default_report)
+    });
+    report_and_exit(if is_doubtful { Verdict::Doubtful } else { verdict }, &report);
 }
 
 /// Gives the verdict before the threads that are left run, so that they cannot change it.

@@ -3,7 +3,9 @@
 use std::panic::Location;
 
 use super::Simulation;
-use super::report::{FAILURE_HOOK, RunFailure};
+use super::operations::{Stacks, list_operations};
+use super::report::{FAILURE_HOOK, RunFailure, describe_with_notes};
+use super::text::note;
 use crate::limits::MAX_LEAKED_THREADS;
 use crate::sim::world_rules::{LeftoverThreads, RunPurpose};
 use crate::sim::{self, Engine};
@@ -13,6 +15,10 @@ pub(super) type FirstFailure = Result<(), (u64, RunFailure)>;
 
 /// One OS thread runs this many seeds on coroutines.
 const SEEDS_PER_THREAD: usize = 1000;
+
+const EARLIER_SEEDS_NOTE: &str = "earlier seeds ran in this process and may have left state \
+    behind, so this seed may pass alone; `Simulation::new().run(..)` gives each seed its own copy \
+    of the process";
 
 /// All that a run needs but its seed.
 #[derive(Clone)]
@@ -83,8 +89,22 @@ impl<F: Fn() + Clone + Send + 'static> SeedRunner<F> {
         let Err(failure) = sim::run_world(&world, self.body.clone()).result else { return Ok(()) };
         (self.settings.on_failure)(seed, &failure);
         let follows_short_timeout = world.follows_short_timeout();
-        let report = (self.settings.describe)(&failure, &world.clues());
-        Err(RunFailure { report, follows_short_timeout })
+        let report = match self.settings.describe {
+            Some(describe) => describe(&failure, &world.clues()),
+            None => describe_with_notes(&world, &failure),
+        };
+        let events = world.scene.get().map(|scene| scene.events.clone()).unwrap_or_default();
+        Err(RunFailure { events, follows_short_timeout, ..RunFailure::from(report) })
+    }
+
+    /// A seed that has run in this process is not repeated, because it would leave results twice.
+    #[cfg_attr(not(unix), expect(unused_variables, reason = "only Unix can copy a process"))]
+    fn find_callers(&self, seed: u64, failure: &RunFailure) -> Stacks {
+        #[cfg(unix)]
+        if self.settings.leftovers == LeftoverThreads::Exit {
+            return super::callers::find(seed, failure, &|seed| self.clone().run_seed(seed));
+        }
+        Err("the seed did not run in its own copy of the process")
     }
 
     /// Panics with the report of a seed.
@@ -95,13 +115,12 @@ impl<F: Fn() + Clone + Send + 'static> SeedRunner<F> {
             // A stopped thread may hold the output's lock, and then the report never appears.
             sim::guard::write_to_stderr(format_args!("{}: seed {seed} fails\n", self.name));
         }
-        let mut report = format!("seed {seed}: {}", failure.report.trim_end());
+        let mut report = format!("seed {seed}: {}\n", failure.report.trim_end());
         if leftovers != LeftoverThreads::Exit && first_seed != Some(seed) {
-            report += "\n\nnote: earlier seeds ran in this process and may have left state behind, \
-                       so this seed may pass alone; `Simulation::new().run(..)` gives each seed \
-                       its own copy of the process";
+            report += &note(EARLIER_SEEDS_NOTE);
         }
-        panic!("{report}");
+        let operations = list_operations(&failure.events, &self.find_callers(seed, failure));
+        panic!("{report}\n{}", operations.trim_end());
     }
 }
 

@@ -17,7 +17,7 @@ use std::sync::atomic::{Ordering, fence};
 use std::time::Duration;
 
 use super::names::ThreadNames;
-use super::{AwaitedLock, CycleThread, WaitCycle, WaitKind, file_line};
+use super::{AwaitedLock, CycleThread, WaitCycle, WaitKind, file_line, line_in_report};
 use crate::record::{self, Kind, Operation};
 use crate::runtime::current_sim;
 use crate::sim::guard::bypass;
@@ -188,8 +188,8 @@ fn describe_waits(cycle: &Cycle, names: &ThreadNames) -> String {
     for (info, _) in cycle {
         if let Some(wait) = &info.wait_slot.lock().wait {
             let what = wait.kind.describe(&|number| names.name(number));
-            let taken = wait.kind.taken_at().map(|site| format!(" at {}", file_line(site)));
-            let (taken, site) = (taken.unwrap_or_default(), file_line(wait.site));
+            let taken = wait.kind.taken_at().map(|site| format!(" at {}", line_in_report(site)));
+            let (taken, site) = (taken.unwrap_or_default(), line_in_report(wait.site));
             writeln!(text, "  {} {what}{taken}, in {site}", names.name(info.number))
                 .expect("writing to a string");
         }

@@ -28,7 +28,7 @@ impl ThreadNames {
         let Some(info) = self.find(number) else { return "an ended thread".into() };
         let name = info.to_string();
         let shared = self.counts.get(&name).is_some_and(|count| *count > 1);
-        if shared { format!("{name} #{}", info.id) } else { name }
+        if shared || info.always_shows_id() { format!("{name} #{}", info.id) } else { name }
     }
 
     /// The name without the server if both threads belong to the same server, so that it is the

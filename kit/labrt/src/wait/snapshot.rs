@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::names::{ThreadNames, name_without_server};
-use super::{AwaitedLock, Site, Wait, WaitKind, WaitSlot, file_line};
+use super::{AwaitedLock, Site, Wait, WaitKind, WaitSlot, line_in_report};
 use crate::source::{Owner, from_workspace_root, owner_of};
 use crate::thread_info::{ThreadInfo, ThreadNumber};
 use crate::time::Instant;
@@ -219,7 +219,7 @@ impl Wait {
     fn wanted_lock(&self, now: Instant) -> Option<WantedLock> {
         let lock = self.lock(now)?;
         let (holder, taken_at) = lock.owner()?;
-        let site = taken_at.map(|site| format!(" at {}", file_line(site))).unwrap_or_default();
+        let site = taken_at.map(|site| format!(" at {}", line_in_report(site))).unwrap_or_default();
         let what = format!("the {} it took{site}", lock.name());
         Some(WantedLock { holder, description: what, taken_at })
     }

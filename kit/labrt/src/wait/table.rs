@@ -11,7 +11,7 @@ use super::names::most_frequent_name;
 use super::rows::{ThreadRow, ThreadTable};
 use super::snapshot::{Activity, ThreadSnapshot, WantedLock, snapshot_threads};
 use super::suspicious::{LONG_WAIT, suspicious_waits};
-use super::{Site, file_line};
+use super::{Site, file_line, line_in_report};
 use crate::runtime::live_worlds;
 use crate::thread_info::ThreadInfo;
 use crate::world::World;
@@ -196,7 +196,7 @@ impl ThreadGroup<'_> {
         let what = if same { &first.description } else { &first.generic_description };
         let limit = self.0.iter().map(|thread| thread.limit).max().flatten();
         let limit = limit.map(|limit| format!(" up to {:.3} s", limit.as_secs_f64()));
-        let site = first.site.map(|site| format!(", in {}", file_line(site)));
+        let site = first.site.map(|site| format!(", in {}", line_in_report(site)));
         format!("{what}{}{}", limit.unwrap_or_default(), site.unwrap_or_default())
     }
 
@@ -300,6 +300,6 @@ pub fn largest_group_of_threads() -> String {
         return format!("{total} threads");
     };
     let server = server.map_or(String::new(), |server| format!(" work for {server} and"));
-    let site = site.map_or(String::new(), |site| format!(", in {}", file_line(site)));
+    let site = site.map_or(String::new(), |site| format!(", in {}", line_in_report(site)));
     format!("{count} of {total} threads{server} {doing}{site}")
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use super::{Failure, FailureClues, FailureKind, Options, World, panic_hook};
 use crate::record::{self, Kind, Operation};
-use crate::simulate::complete_failure;
+use crate::simulate::on_first_failure;
 use crate::thread_info::{CurrentThread, ThreadInfo};
 use crate::wait::{
     ThreadTable, cycle_of_this_thread, describe_lasting_cycle, lock_held_in_call, report,
@@ -120,7 +120,7 @@ impl World {
             Some(engine) if engine.is_outcome_decided() => engine.end(),
             Some(engine) => {
                 let _ = self.clues.set(self.collect_clues(&failure, threads, check));
-                let failure = complete_failure(engine, failure);
+                on_first_failure(engine, &failure);
                 self.outcome.lock().failure = Some(failure);
                 engine.end();
             }

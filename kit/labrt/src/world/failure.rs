@@ -81,7 +81,7 @@ impl Failure {
         Failure {
             kind,
             message,
-            thread: thread.map_or("(unknown)", |info| info.name()).into(),
+            thread: thread.map_or_else(|| "(unknown)".into(), ThreadInfo::name_in_failure),
             server: thread.and_then(|info| info.server.as_deref()).map(Into::into),
             place: None,
             elapsed,

@@ -3,6 +3,7 @@
 #![expect(deprecated, reason = "`labrt::simulate` must keep these promises too")]
 
 mod correct;
+mod readable;
 mod reports;
 mod sound;
 mod wrong;

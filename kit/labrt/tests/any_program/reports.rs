@@ -18,7 +18,7 @@ fn a_report_has_the_seed_the_cause_and_the_last_events() {
             });
         });
         assert!(report.starts_with("seed 3: thread test panicked: on purpose\n"), "{report}");
-        assert!(report.contains(" sleep any_program/reports.rs:"), "{report}");
+        assert!(report.contains(" sleep   any_program/reports.rs:"), "{report}");
     }
 }
 
@@ -50,7 +50,7 @@ fn an_endless_loop_ends_only_its_run() {
         });
     });
     assert!(report.starts_with("seed 4: thread test has run for 0.5 s without"), "{report}");
-    assert!(report.contains(" yield any_program/reports.rs:"), "{report}");
+    assert!(report.contains(" yield   any_program/reports.rs:"), "{report}");
 }
 
 #[cfg(unix)]
@@ -76,10 +76,10 @@ fn a_crash_names_the_running_thread_and_lists_the_last_steps() {
         worker.unwrap().join().unwrap()
     };
     let report = report_of(|| Simulation::new().run([0], body));
-    assert!(report.contains("\n  thread   worker (thread 2)\n"), "{report}");
-    let last = report.lines().last().unwrap();
-    assert!(last.contains(" lock any_program/reports.rs:"), "{report}");
-    assert_eq!(report.matches(" any_program/reports.rs:").count(), 30, "{report}");
+    assert!(report.contains("\n  thread   worker #2\n"), "{report}");
+    let last = report.lines().rfind(|line| line.starts_with("  worker #2")).unwrap();
+    assert!(last.contains(" lock    any_program/reports.rs:"), "{report}");
+    assert!(report.contains(" (x") && report.matches(" yield ").count() < 5, "{report}");
 }
 
 #[test]
@@ -119,7 +119,7 @@ fn only_a_seed_that_fails_has_a_backtrace() {
     assert_eq!(passed.matches("\nexpected\n").count(), 3, "{output}");
     let (passed, _) = passed.split_once("on purpose").unwrap();
     assert!(!passed.contains("stack backtrace"), "{output}");
-    let (report, _) = failed.split_once("last events").unwrap();
+    let (report, _) = failed.split_once("last operations").unwrap();
     assert!(report.contains("at ./tests/any_program/reports.rs:"), "{output}");
 }
 
