@@ -1,6 +1,7 @@
 //! Leaves the asides for bare workspaces out of a guided one's pages, and the reverse.
 //!
-//! An aside is marked as `<!-- bare -->text<!-- /bare -->`, or likewise with `guided`.
+//! An aside is marked as `<!-- bare -->text<!-- /bare -->`, or likewise with `guided`. An aside
+//! marked `self-study` needs a clone of the kit, so only a tree from `make learn` keeps it.
 
 use super::bare::is_page_of;
 use super::through::{Style, Through};
@@ -21,15 +22,17 @@ pub fn choose_asides(tree: &mut Tree, through: &Through) -> Result<(), String> {
         let part = parts.iter().find(|part| is_page_of(part, path));
         let student_crate = part.map_or("raft", Part::student_crate);
         let is_bare = through.style == Style::Bare && !filled.contains(&student_crate);
-        let page = for_workspace(&String::from_utf8_lossy(text), is_bare);
+        let page =
+            for_workspace(&String::from_utf8_lossy(text), is_bare, through.is_for_self_study);
         *text = page.map_err(about(path))?.into_bytes();
     }
     Ok(())
 }
 
-fn for_workspace(page: &str, is_bare: bool) -> Result<String, String> {
+fn for_workspace(page: &str, is_bare: bool, is_for_self_study: bool) -> Result<String, String> {
     let mut page = page.to_owned();
-    for (kind, is_kept) in [("guided", !is_bare), ("bare", is_bare)] {
+    let kinds = [("self-study", is_for_self_study), ("guided", !is_bare), ("bare", is_bare)];
+    for (kind, is_kept) in kinds {
         while let Some([opening, closing]) = first_aside(&page, kind)? {
             if is_kept {
                 cut(&mut page, closing);
@@ -86,15 +89,30 @@ mod tests {
             ("- A\n  <!-- bare -->\n  B\n  <!-- /bare -->\n- C", "- A\n- C", "- A\n  B\n- C"),
             ("一<!-- guided -->二<!-- /guided --><!-- bare -->三<!-- /bare -->", "一二", "一三"),
         ] {
-            assert_eq!(for_workspace(page, false).as_deref(), Ok(guided));
-            assert_eq!(for_workspace(page, true).as_deref(), Ok(bare));
+            assert_eq!(for_workspace(page, false, false).as_deref(), Ok(guided));
+            assert_eq!(for_workspace(page, true, false).as_deref(), Ok(bare));
+        }
+    }
+
+    #[test]
+    fn only_a_tree_for_self_study_offers_an_exercise() {
+        let course = course::Course::load();
+        for has_solutions in [true, false] {
+            let tree = crate::checked_tree(&course, &Through::nothing(&course), has_solutions);
+            let tree = tree.expect("the tree can be made");
+            let pages = tree.iter().filter(|(path, _)| path.starts_with("docs"));
+            let pages: String = pages.map(|(_, text)| String::from_utf8_lossy(text)).collect();
+            for offer in ["make exercise", "#find-a-race", "#找出一个竞争"] {
+                assert_eq!(pages.contains(offer), has_solutions, "{offer}");
+            }
+            assert!(!pages.contains("self-study -->"));
         }
     }
 
     #[test]
     fn a_mark_without_its_partner_is_refused() {
         for page in ["<!-- bare -->a", "a<!-- /guided -->", "<!-- /bare -->a<!-- bare -->"] {
-            assert!(for_workspace(page, true).is_err(), "{page}");
+            assert!(for_workspace(page, true, false).is_err(), "{page}");
         }
     }
 
@@ -103,7 +121,7 @@ mod tests {
         #[test]
         fn no_mark_reaches_a_workspace(page in "(<!-- /?(bare|guided) -->|[a一 \n]){0,12}") {
             for is_bare in [false, true] {
-                assert!(!for_workspace(&page, is_bare).unwrap_or_default().contains("<!--"));
+                assert!(!for_workspace(&page, is_bare, false).unwrap_or_default().contains("<!--"));
             }
         }
     }

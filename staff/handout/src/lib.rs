@@ -100,13 +100,15 @@ pub fn make(course: &Course, order: &Order) -> Result<String, Problem> {
 
 /// Returns the files of a tree that either has the solutions on request, or reveals none.
 fn checked_tree(course: &Course, through: &Through, has_solutions: bool) -> Result<Tree, String> {
-    let mut tree = tree::tree(&root(), through)?;
+    let mut through = through.clone();
+    through.is_for_self_study = has_solutions;
+    let mut tree = tree::tree(&root(), &through)?;
     if has_solutions {
         tree.insert(Solutions::FILE.into(), solutions::of(course)?.encode());
         return Ok(tree);
     }
     // Lines of open solutions may come from a stray file, such as an editor's copy.
-    if let Some(first) = SolutionLines::read(through)?.leaks_in(&tree, through.open()).first() {
+    if let Some(first) = SolutionLines::read(&through)?.leaks_in(&tree, through.open()).first() {
         let advice = "delete it, or cover it with a TASK or FROM mark";
         return Err(format!("the handout would contain a line of a solution: {first}; {advice}"));
     }

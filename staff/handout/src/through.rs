@@ -12,6 +12,8 @@ pub struct Through {
     parts: Vec<String>,
     filled: usize,
     pub style: Style,
+    /// Whether the tree is for a learner who may see our solution, and not for a class.
+    pub(crate) is_for_self_study: bool,
 }
 
 /// What the students' crates contain, besides the solutions that are filled in.
@@ -35,7 +37,7 @@ impl Through {
         let mut parts: Vec<&Part> = parts_of(course).collect();
         parts.sort_by_key(|part| (!filled.contains(&&part.name), part.on_request));
         let parts = parts.iter().map(|part| part.name.clone()).collect();
-        Through { parts, filled: filled.len(), style: Style::Guided }
+        Through { parts, filled: filled.len(), style: Style::Guided, is_for_self_study: false }
     }
 
     fn up_to(course: &Course, last: &Part) -> Through {

@@ -112,3 +112,14 @@ fn numbers_are_listed_in_ranges() {
     assert_eq!(ranges(&numbers), "1 to 3, 7, 9 to 10");
     assert_eq!(ranges(&BTreeSet::new()), "");
 }
+
+#[test]
+fn the_exercise_that_learners_are_offered_is_a_race_in_the_part_that_the_page_names() {
+    let page = fs::read_to_string(root().join("docs/debugging-by-seed.md")).expect("a page");
+    let (_, offer) = page.split_once("make exercise BUG=").expect("the page offers an exercise");
+    let (number, instructions) = offer.split_once(' ').expect("a folder follows");
+    let zoo = Zoo::read(&Course::load()).expect("valid headers");
+    let bug = find(&zoo, number.parse().expect("a number")).expect("the exercise exists");
+    assert_eq!(bug.mistake.as_deref(), Some("lock-released-midway"));
+    assert!(instructions.contains(&format!("make sim-{} ", bug.part)));
+}

@@ -1,15 +1,50 @@
-//! Offers what a learner can do with a part that passes: its experiments, and a lesson on threads.
+//! Offers what a learner can do with a part that passes: its experiments, a lesson on threads, and
+//! a race to find.
 
-use super::{paragraph, path_of_page, ways};
+use super::{line, paragraph, path_of_page, ways};
 use crate::language::{language_of_user, say};
 use crate::progress::Progress;
-use course::{Course, MAKE, Part, PartKey, root};
+use course::{Course, Edition, MAKE, Part, PartKey, Solutions, edition, root};
+
+/// The debugging exercise whose bug is a race that the simulated graded tests find.
+const HIDDEN_RACE: u32 = 302;
 
 pub fn lessons(course: &Course, part: &Part) -> String {
     // A bare crate has neither the unit tests of the steps nor given threads.
     let is_guided = root().join(part.student_crate()).join("src/steps.rs").exists();
     let threads = lesson_on_threads(course, part, is_guided).map(|what| paragraph("also", &what));
-    threads.unwrap_or_default() + &experiments(course, part) + &own_mistakes(course, part)
+    let may_see_reference = [Solutions::FILE, "staff"].iter().any(|it| root().join(it).exists());
+    let race = hidden_race(edition(), part, may_see_reference);
+    let offers = [threads, race, Some(experiments(course, part)), Some(own_mistakes(course, part))];
+    offers.into_iter().flatten().collect()
+}
+
+/// Offers a debugging exercise. It contains our solution, so a class does not get this offer.
+fn hidden_race(edition: &Edition, part: &Part, may_see_reference: bool) -> Option<String> {
+    if !may_see_reference || !is_last_of_raft(&edition.course, part) {
+        return None;
+    }
+    let page = format!("{}/debugging-by-seed.md", docs());
+    let what = say!(
+        "optional: find a race that is hidden in our Raft, with \"Find a race\" in {page}. Run \
+         this in your clone of the kit:",
+        "可选：找出藏在我们的 Raft 里的竞争，见 {page} 的“找出一个竞争”。请在工具包的克隆里运行："
+    );
+    Some(paragraph("also", &what) + &line("", &exercise_command(edition)))
+}
+
+fn exercise_command(edition: &Edition) -> String {
+    format!("{MAKE} exercise BUG={HIDDEN_RACE} DIR=../hidden-race{}", edition.setting())
+}
+
+fn is_last_of_raft(course: &Course, part: &Part) -> bool {
+    let raft_lab = course.part(&PartKey::REPLICATION).map(Part::group);
+    let last = raft_lab.and_then(|lab| course.parts_named(lab).pop());
+    last.is_some_and(|last| last.key == part.key)
+}
+
+fn docs() -> &'static str {
+    language_of_user().choose("docs", "docs/zh")
 }
 
 /// Offers those scenarios of a part that the learner's failed step tests have named.
@@ -35,7 +70,7 @@ fn own_mistakes(course: &Course, part: &Part) -> String {
 }
 
 fn lesson_on_threads(course: &Course, part: &Part, is_guided: bool) -> Option<String> {
-    let docs = language_of_user().choose("docs", "docs/zh");
+    let docs = docs();
     if part.key == PartKey::REPLICATION {
         let page = format!("{docs}/locking-and-threads.md");
         return Some(say!(
@@ -44,9 +79,7 @@ fn lesson_on_threads(course: &Course, part: &Part, is_guided: bool) -> Option<St
         ));
     }
     let page = format!("{docs}/your-own-threads.md");
-    let raft_lab = course.part(&PartKey::REPLICATION)?.group();
-    let last = course.parts_named(raft_lab).pop()?;
-    (part.key == last.key && is_guided).then(|| {
+    (is_last_of_raft(course, part) && is_guided).then(|| {
         say!("optional: write the threads yourself, with {page}", "可选：自己来写线程，见 {page}")
     })
 }
@@ -87,4 +120,23 @@ fn each_edition_offers_the_lessons_on_threads() {
         "2026 3D guided your-own-threads.md",
     ];
     assert_eq!(offers, expected);
+}
+
+#[test]
+fn the_hidden_race_follows_raft_and_is_not_offered_to_a_class() {
+    let read = |page| std::fs::read_to_string(root().join(page)).unwrap();
+    let pages = ["docs/debugging-by-seed.md", "docs/zh/debugging-by-seed.md"].map(read);
+    let mut offers = Vec::new();
+    for edition in Edition::all(root()).unwrap() {
+        let command = exercise_command(&edition);
+        for part in crate::select::parts_of(&edition.course) {
+            assert_eq!(hidden_race(&edition, part, false), None);
+            let Some(offer) = hidden_race(&edition, part, true) else { continue };
+            assert!(offer.ends_with(&format!(" {command}\n")), "{offer}");
+            offers.push(format!("{} {}", edition.name(), part.name));
+        }
+        let (_, arguments) = command.split_once(" exercise").unwrap();
+        assert!(pages.iter().all(|page| page.contains(&format!("exercise{arguments}`"))));
+    }
+    assert_eq!(offers, ["2023 2D", "2026 3D"]);
 }
