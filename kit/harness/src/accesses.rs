@@ -1,11 +1,12 @@
-//! Lists what the solution's threads do with locks, channels and disks in a simulated run, for the
-//! search for a race. This does not change the run.
+//! Lists what the solution's threads do with locks, atomics, channels and disks in a simulated run,
+//! for the search for a race. This does not change the run.
 
 use crate::events::thread_name;
 use crate::run_context::RunContext;
 use crate::students_code::students_line;
 use crate::views::state_of;
 use course::{ActionKind, SortedMap, SortedSet};
+use labrpc::view::View;
 use labrpc::view_observer::{self, Look, ViewObserver};
 use labrt::record::off_the_record;
 use labrt::watch::{self, Action, Object, Part, Position, thread_number};
@@ -21,15 +22,27 @@ pub(crate) type Site = &'static Location<'static>;
 pub(crate) struct Access {
     pub(crate) thread: u64,
     pub(crate) kind: ActionKind,
-    /// The lock, the channel, the server that saves, or the new thread.
+    /// The lock, atomic, condvar or channel, the server that saves, or the new thread. For a change
+    /// of an event loop, it is the channel on which the loop receives.
     pub(crate) object: Object,
     pub(crate) site: Option<Site>,
     pub(crate) at: Duration,
     pub(crate) position: Position,
-    /// After an unlock: what the lock guards, if a view shows it.
+    /// The state after an unlock or a change, if a view shows it.
     pub(crate) state: Option<Box<State>>,
+    /// The state before a change.
+    pub(crate) earlier_state: Option<Box<State>>,
+    /// Whether a wait on a condvar ends without a notification.
+    pub(crate) is_spurious: bool,
     /// The thread's name and stack, if they are wanted.
     pub(crate) caller: Option<Box<(String, Backtrace)>>,
+}
+
+/// A thread has sent a message. If it then waits and receives one, that is the answer.
+#[derive(PartialEq)]
+enum Asker {
+    HasSent,
+    Waits,
 }
 
 #[derive(Default)]
@@ -41,6 +54,14 @@ pub(crate) struct Accesses {
     locks: SortedSet<Object>,
     /// The channel and the line at which each thread is about to send or spawn.
     announced: SortedMap<u64, (Object, Site)>,
+    /// The channel of each queue of messages.
+    channels: SortedMap<Object, Object>,
+    /// The channel from which each thread has received last.
+    inboxes: SortedMap<u64, Object>,
+    /// The state that each thread has shown last.
+    shown: SortedMap<u64, State>,
+    /// The threads whose last access was a send, so that a wait may be for its answer.
+    askers: SortedMap<u64, Asker>,
     views: SortedMap<Object, Look>,
     /// The views whose locks are not known yet.
     new_views: Vec<Look>,
@@ -51,7 +72,7 @@ pub(crate) struct Accesses {
 /// views in any other way.
 pub(crate) fn listen() {
     watch::listen(on_action);
-    view_observer::install(ViewObserver { watch: on_view, show: |_, _| {} });
+    view_observer::install(ViewObserver { watch: on_view, show: on_show });
 }
 
 pub(crate) fn watch_saves(context: &RunContext, stream: &Stream) {
@@ -75,6 +96,10 @@ fn on_view(look: Look, _: Site) {
     with_accesses(|accesses| accesses.new_views.push(look));
 }
 
+fn on_show(view: &dyn Fn() -> View, site: Site) {
+    with_accesses(|accesses| accesses.on_show(view, site));
+}
+
 fn on_action(action: Action) {
     with_accesses(|accesses| accesses.on_action(action));
 }
@@ -89,35 +114,127 @@ fn with_accesses(change: impl FnOnce(&mut Accesses)) {
     });
 }
 
+impl Access {
+    pub(crate) fn takes_lock(&self) -> bool {
+        matches!(self.kind, ActionKind::Lock | ActionKind::Read)
+    }
+
+    pub(crate) fn is_atomic(&self) -> bool {
+        matches!(self.kind, ActionKind::Load | ActionKind::Store)
+    }
+
+    /// Whether the order of this access and another thread's can matter.
+    pub(crate) fn conflicts_with(&self, other: &Access) -> bool {
+        use ActionKind::{Await, Change, Load, Lock, Notify, Read, Save, Send, Store};
+        let is_ordered = matches!(
+            (self.kind, other.kind),
+            (Lock, Lock | Read)
+                | (Read, Lock)
+                | (Store, Store | Load)
+                | (Load, Store)
+                | (Send, Send | Change)
+                | (Save, Save)
+                | (Await, Notify)
+        );
+        is_ordered && self.object == other.object && self.thread != other.thread
+    }
+}
+
 impl Accesses {
     pub(crate) fn with_callers_of(wanted: SortedSet<usize>) -> Accesses {
         Accesses { wanted, ..Accesses::default() }
     }
 
     fn on_action(&mut self, action: Action) {
+        let thread = thread_number();
         match action {
-            Action::Took(lock, site) if self.is_students(site) => {
-                self.locks.insert(lock);
-                self.add(ActionKind::Lock, lock, Some(site));
-            }
-            Action::Took(lock, _) => _ = self.locks.remove(&lock),
+            Action::Took(lock, site) => self.on_lock(ActionKind::Lock, lock, site),
+            Action::TookToRead(lock, site) => self.on_lock(ActionKind::Read, lock, site),
             Action::Released(lock) | Action::Unwound(lock) if self.locks.contains(&lock) => {
                 self.add(ActionKind::Unlock, lock, None);
             }
-            Action::Sends(channel, site) => self.announce(channel, site),
-            Action::Spawns(site) => self.announce(0, site),
-            Action::Queued(..) | Action::Offered(_) => {
-                if let Some((channel, site)) = self.announced.remove(&thread_number()) {
-                    self.add(ActionKind::Send, channel, Some(site));
+            Action::Loads(atomic, site) => self.add_if_students(ActionKind::Load, atomic, site),
+            Action::Stored(atomic, site) => self.add_if_students(ActionKind::Store, atomic, site),
+            Action::Notifies(condvar, site) => {
+                self.add_if_students(ActionKind::Notify, condvar, site);
+            }
+            Action::AwaitsNotification(condvar, site) => {
+                self.add_if_students(ActionKind::Await, condvar, site);
+            }
+            Action::WakesSpuriously(site) => {
+                if let Some(wait) = self.list.last_mut().filter(|it| it.site == Some(site)) {
+                    wait.is_spurious = true;
                 }
             }
+            Action::Sends(channel, site) => self.announce(channel, site),
+            Action::Spawns(site) => self.announce(0, site),
+            Action::Queued(queue, _) => self.on_send(Some(queue)),
+            Action::Offered(_) => self.on_send(None),
+            Action::Dequeued(queue, _) => {
+                if let Some(channel) = self.channels.get(&queue) {
+                    self.inboxes.insert(thread, *channel);
+                }
+                self.on_receive();
+            }
+            Action::Met(_) => self.on_receive(),
             Action::Spawned(child) => {
-                if let Some((_, site)) = self.announced.remove(&thread_number()) {
+                if let Some((_, site)) = self.announced.remove(&thread) {
                     self.add(ActionKind::Spawn, child as Object, Some(site));
                 }
             }
+            Action::Rests if self.askers.get(&thread) == Some(&Asker::HasSent) => {
+                self.askers.insert(thread, Asker::Waits);
+            }
             Action::Rests | Action::Ended => self.add(ActionKind::Wait, 0, None),
             _ => {}
+        }
+    }
+
+    fn on_lock(&mut self, kind: ActionKind, lock: Object, site: Site) {
+        if self.is_students(site) {
+            self.locks.insert(lock);
+            self.add(kind, lock, Some(site));
+        } else {
+            self.locks.remove(&lock);
+        }
+    }
+
+    fn on_send(&mut self, queue: Option<Object>) {
+        if let Some((channel, site)) = self.announced.remove(&thread_number()) {
+            if let Some(queue) = queue {
+                self.channels.insert(queue, channel);
+            }
+            self.add(ActionKind::Send, channel, Some(site));
+            self.askers.insert(thread_number(), Asker::HasSent);
+        }
+    }
+
+    /// An answer continues the thread's work. Any other message begins a new piece of work.
+    fn on_receive(&mut self) {
+        if self.askers.remove(&thread_number()).is_none() {
+            self.add(ActionKind::Wait, 0, None);
+        }
+    }
+
+    fn on_show(&mut self, view: &dyn Fn() -> View, site: Site) {
+        let thread = thread_number();
+        let Ok(view) = watch::look(view).0 else { return };
+        let state = state_of(view);
+        let earlier = self.shown.insert(thread, state.clone());
+        let earlier = earlier.filter(|earlier| !earlier.changes(&state).is_empty());
+        let Some((earlier, inbox)) = earlier.zip(self.inboxes.get(&thread).copied()) else {
+            return;
+        };
+        self.add(ActionKind::Change, inbox, Some(site));
+        if let Some(change) = self.list.last_mut() {
+            change.state = Some(Box::new(state));
+            change.earlier_state = Some(Box::new(earlier));
+        }
+    }
+
+    fn add_if_students(&mut self, kind: ActionKind, object: Object, site: Site) {
+        if self.is_students(site) {
+            self.add(kind, object, Some(site));
         }
     }
 
@@ -133,6 +250,10 @@ impl Accesses {
     }
 
     fn add(&mut self, kind: ActionKind, object: Object, site: Option<Site>) {
+        if self.askers.remove(&thread_number()) == Some(Asker::Waits) {
+            // No answer has come, so that wait was for something else.
+            self.add(ActionKind::Wait, 0, None);
+        }
         let is_wanted = self.wanted.contains(&self.list.len());
         let access = Access {
             thread: thread_number(),
@@ -142,6 +263,8 @@ impl Accesses {
             at: world::elapsed(),
             position: watch::position(),
             state: if kind == ActionKind::Unlock { self.state_behind(object) } else { None },
+            earlier_state: None,
+            is_spurious: false,
             caller: is_wanted.then(|| Box::new((thread_name(), Backtrace::force_capture()))),
         };
         self.list.push(access);

@@ -13,6 +13,7 @@ use std::env;
 const MAX_FRAMES: usize = 4;
 
 /// A call in the student's code.
+#[derive(Clone)]
 pub(crate) struct Frame {
     pub(crate) place: String,
     /// Such as `get`, or `a closure in get`.

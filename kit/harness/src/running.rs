@@ -5,6 +5,7 @@ use crate::checks::Sighting;
 use crate::process::Hosted;
 use labdisk::Persister;
 use labrpc::{Rpc, Server};
+use labrt::sim::call_into_server;
 use labrt::thread::for_server;
 use serde::{Deserialize, Serialize};
 use std::any::Any;
@@ -71,7 +72,7 @@ impl<S: Deref<Target: Service>> Running<S> {
     /// The term and role that the server reports now, or `None` if the server is gone.
     pub fn look(&self) -> Option<Sighting> {
         let (term, leads) = match self {
-            Running::Here(service) => service.term_and_role(),
+            Running::Here(service) => call_into_server(|| service.term_and_role()),
             Running::Hosted(process) => process.kit().call(&TermAndRole)?,
         };
         Some(Sighting { term, leads })

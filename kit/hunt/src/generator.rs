@@ -7,16 +7,19 @@
 //! ([`workloads`]).
 //!
 //! The scenarios of some seeds consist of [`crossings`] instead, and some get [`surprises`].
+//! Other seeds provoke [`races`].
 
 mod chains;
 mod crossings;
 mod events;
 mod message_moves;
 mod moves;
+mod races;
 mod service_moves;
 mod surprises;
 mod workloads;
 
+pub(crate) use races::with_gap_pauses;
 pub(crate) use surprises::{with_coarse_clock, with_late_copies};
 
 use labrt::rand::{Rng, RngExt, mix, seeded};
@@ -68,6 +71,10 @@ pub fn generate(part: Part, seed: u64) -> Scenario {
 /// Unless a lone server is allowed, a group of one server becomes a group of three.
 pub(crate) fn generate_with(part: Part, seed: u64, allows_lone_server: bool) -> Scenario {
     let mut generator = Generator::new(part, seed);
+    if races::is_for_races(seed) {
+        races::generate(&mut generator);
+        return generator.scenario;
+    }
     let start = generator.choose_start(allows_lone_server);
     if has_crossings(part, seed) {
         generator.generate_crossings(start);
@@ -135,7 +142,10 @@ impl Generator {
 
     fn choose_start(&mut self, allows_lone_server: bool) -> Step {
         let size = if self.has(Feature::Configurations) { 3 } else { self.pick(&SIZES) };
-        let size = if size == 1 && !allows_lone_server { 3 } else { size };
+        self.start_with(if size == 1 && !allows_lone_server { 3 } else { size })
+    }
+
+    fn start_with(&mut self, size: u32) -> Step {
         let servers = Servers(size);
         if self.has(Feature::Members) {
             Step::StartWithSpares { servers, spares: Number(self.within(0..=2).min(7 - size)) }

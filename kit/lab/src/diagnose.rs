@@ -90,7 +90,7 @@ impl Inquiry<'_> {
             Failure { selected, run, also, step: step.as_ref() }.report(session.screen().width)
         };
         let own = describe(run);
-        if own.diagnosis.has_suspect() && !matches!(run.race, Some(RaceSearch::Found(_))) {
+        if own.diagnosis.has_suspect() && !run.race.as_ref().is_some_and(RaceSearch::is_cause) {
             return own;
         }
         let Some(similar) = similar.and_then(|similar| self.keep(similar, run)) else { return own };
@@ -179,13 +179,12 @@ impl Inquiry<'_> {
     }
 
     /// Simulates the seed that fails like a run on real threads again, and keeps it with its log.
-    /// If another seed has shown the race, it takes that seed.
     fn keep(&self, similar: Run, real: &Run) -> Option<Run> {
-        let (seed, race) = match &real.race {
-            Some(RaceSearch::Found(race)) => (race.seed, real.race.clone()),
-            _ if is_slow_to_log(&similar) => return None,
-            _ => (similar.seed, None),
-        };
+        let race = real.race.clone().filter(RaceSearch::is_cause);
+        if race.is_none() && is_slow_to_log(&similar) {
+            return None;
+        }
+        let seed = similar.seed;
         let runner = self.session.runner(self.built);
         let logged = runner.simulate_with_log(self.selected, Seeds::one(seed)).ok()??;
         let is_alike = logged.result.failure_cause().id == similar.failure_cause().id;

@@ -93,7 +93,9 @@ impl ShrinkSearch<'_> {
         };
         let kept = self.keep(&run, &found, shrunk)?;
         let Some((mut smaller, shrunk)) = kept else { return Ok(None) };
-        let on_race = self.find_race(&mut smaller);
+        // The list of the remaining choices shows a single pause, which is evidence of its own.
+        let has_one_pause = shrunk.to.late + shrunk.to.preemptions == 1;
+        let on_race = self.find_race(&mut smaller).filter(|_| !has_one_pause);
         Ok(Some(self.report(&smaller, &shrunk, on_race)))
     }
 

@@ -38,6 +38,7 @@ use crate::world::{Failure, Options, World};
 mod backend;
 mod choices;
 pub(crate) mod engine;
+mod gaps;
 pub(crate) mod guard;
 #[cfg(unix)]
 pub(crate) mod last_steps;
@@ -53,12 +54,15 @@ pub use crate::limits::stacks_of_simulated_threads as max_stack_bytes;
 use backend::{BackendDriver, driver_for};
 pub use choices::Choices;
 pub(crate) use engine::Engine;
+#[doc(hidden)]
+pub use gaps::{call_into_server, pause_in_gaps};
 pub use guard::on_fatal;
 pub use options::{Backend, LateKind, LatenessSettings, Policy, Reorder, Schedule};
 pub use script::{Followed, OnDivergence, Replay};
 #[doc(hidden)]
 pub use stalls::{
-    Stall, end_stalls, hold_timers, release_late_threads, release_timers, stall_server,
+    Stall, end_stalls, hold_timers, release_late_threads, release_late_threads_within,
+    release_timers, stall_server,
 };
 use trace::{HARNESS_OBJECT, Op};
 use world_rules::{LeftoverThreads, RunPurpose, WorldRules};
@@ -227,6 +231,16 @@ pub fn scheduling_point() {
     if let Some(sim) = current_sim() {
         sim.scheduling_point(Op::Harness, HARNESS_OBJECT, Location::caller());
     }
+}
+
+/// The [`scheduling_point`] before a save, at which a gap may end.
+#[doc(hidden)]
+#[track_caller]
+pub fn point_before_save() {
+    if let Some(sim) = current_sim() {
+        sim.maybe_pause_before_save(Location::caller());
+    }
+    scheduling_point();
 }
 
 /// Runs a long computation of the test harness, which the watchdog must not take for an endless

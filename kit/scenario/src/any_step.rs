@@ -22,6 +22,8 @@ steps! {
     CoarseClock {} "give the clients a coarse wall clock";
     /// For the whole run, the clients write the values "a", "b" and so on.
     Letters {} "use letters as values" Keys;
+    /// Until the next step that settles, the threads of all servers pause in some of their gaps.
+    PauseInGaps { span: Span } "pause threads in their gaps by up to {span}";
 }
 
 impl AnyStep {
@@ -35,7 +37,7 @@ impl AnyStep {
         match self {
             AnyStep::Step(step) => step.entry_count(),
             AnyStep::KillController {} => 1,
-            AnyStep::Repeat { .. } | AnyStep::CoarseClock {} | AnyStep::Letters {} => 0,
+            _ => 0,
         }
     }
 
@@ -64,7 +66,7 @@ impl AnyStep {
             AnyStep::Step(KILL_IN_VERSION_1) if part.has_deaths() => None,
             AnyStep::Step(step) => Some(step.clone()),
             AnyStep::KillController {} => Some(KILL_IN_VERSION_1),
-            AnyStep::Repeat { .. } | AnyStep::CoarseClock {} | AnyStep::Letters {} => None,
+            _ => None,
         }
     }
 }

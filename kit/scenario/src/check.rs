@@ -39,6 +39,7 @@ impl Totals {
             AnyStep::Step(step) => scenario.opening().check_step(step)?,
             AnyStep::KillController {} if scenario.part.has_deaths() => {}
             AnyStep::Repeat { .. } if scenario.part.servers != Some(1) => {}
+            AnyStep::PauseInGaps { .. } => {}
             AnyStep::CoarseClock {} if scenario.part.has_clients() => {}
             AnyStep::Letters {}
                 if scenario.part.has(Feature::Keys) && !scenario.part.is_versioned() => {}

@@ -14,6 +14,7 @@ mod events;
 mod habits;
 mod memory;
 mod processes;
+mod race_designs;
 mod races;
 mod records;
 mod simulated;

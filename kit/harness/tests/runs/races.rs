@@ -9,7 +9,7 @@ use std::fs;
 use std::sync::Arc;
 use std::time::Duration;
 
-const ENOUGH_POINTS: u64 = 1_000_000;
+pub(super) const ENOUGH_POINTS: u64 = 1_000_000;
 const MAX_SEEDS: usize = 6;
 
 #[derive(Default)]
@@ -59,11 +59,11 @@ fn while_stepping_down(work: fn(&Server)) -> Figures {
 }
 
 /// Returns the answers for the first seeds that fail.
-fn search(points: u64, scenario: fn() -> Figures) -> Vec<Option<RaceSearch>> {
+pub(super) fn search(points: u64, scenario: fn() -> Figures) -> Vec<Option<RaceSearch>> {
     search_with(&[("PREEMPT", "0.5")], points, scenario)
 }
 
-fn search_with(
+pub(super) fn search_with(
     settings: &[(&'static str, &str)],
     points: u64,
     scenario: fn() -> Figures,
@@ -84,16 +84,19 @@ fn search_with(
     seeds.iter().take(MAX_SEEDS).map(examine).collect()
 }
 
-fn races(scenario: fn() -> Figures) -> impl Iterator<Item = Race> {
+pub(super) fn races(scenario: fn() -> Figures) -> impl Iterator<Item = Race> {
     search(ENOUGH_POINTS, scenario).into_iter().map(|answer| match answer {
         Some(RaceSearch::Found(race)) => *race,
         other => panic!("no race was found: {other:?}"),
     })
 }
 
-fn code(action: &ThreadAction) -> &'static str {
-    let line: usize = action.place.rsplit(':').next().unwrap().parse().unwrap();
-    include_str!("races.rs").lines().nth(line - 1).unwrap().trim()
+/// The text of an action's line.
+pub(super) fn code(action: &ThreadAction) -> &'static str {
+    let (file, line) = action.place.rsplit_once(':').unwrap();
+    let is_here = file.ends_with("races.rs");
+    let text = if is_here { include_str!("races.rs") } else { include_str!("race_designs.rs") };
+    text.lines().nth(line.parse::<usize>().unwrap() - 1).unwrap().trim()
 }
 
 #[test]
@@ -117,7 +120,7 @@ fn a_lost_wake_up_ends_in_a_wait() {
 #[test]
 fn a_missing_check_is_not_a_race_although_the_schedule_decides() {
     let answers = search(ENOUGH_POINTS, || while_stepping_down(Server::append));
-    assert!(answers.iter().all(Option::is_none));
+    assert!(!answers.iter().any(is_found));
 }
 
 #[test]
@@ -143,7 +146,7 @@ fn a_gap_is_not_blamed_if_one_lock_around_it_would_fix_nothing() {
     assert!(!search(ENOUGH_POINTS, scenario).iter().any(is_found));
 }
 
-fn is_found(answer: &Option<RaceSearch>) -> bool {
+pub(super) fn is_found(answer: &Option<RaceSearch>) -> bool {
     matches!(answer, Some(RaceSearch::Found(_)))
 }
 
@@ -200,6 +203,6 @@ fn a_race_begins_at_the_call_that_another_lock_protects() {
 #[test]
 fn a_search_without_enough_work_claims_nothing() {
     for answer in search(8_000, || while_stepping_down(Server::start)) {
-        assert_eq!(answer, Some(RaceSearch::Unfinished));
+        assert!(matches!(answer, Some(RaceSearch::Unfinished | RaceSearch::OnePause(_))));
     }
 }

@@ -13,7 +13,7 @@ use super::service_moves::two_groups;
 use scenario::Feature::{Groups, Members};
 use scenario::{Action, Client, Message, Party, Role, Selection, Step, Subject};
 
-const EVERYTHING: Step = Step::Release { from: Party::Anyone, to: Party::Anyone };
+pub(super) const EVERYTHING: Step = Step::Release { from: Party::Anyone, to: Party::Anyone };
 
 /// What may happen to a call, and whether it happens to the reply.
 const DISTURBANCES: [(Action, bool); 5] = [

@@ -106,7 +106,7 @@ fn lead_briefly(generator: &mut Generator) {
 }
 
 /// The requests to one server pile up while the leader changes, and then arrive together.
-fn pile_up(generator: &mut Generator) {
+pub(super) fn pile_up(generator: &mut Generator) {
     let server = generator.target();
     let (from, to) = (Party::Anyone, Party::Server(server));
     generator.push(hold_every(Message { subject: None, is_reply: false }, from, to));
@@ -124,7 +124,7 @@ pub(super) fn hold_every(message: Message, from: Party, to: Party) -> Step {
 
 /// The leader gets work that reaches nobody, and then another server leads. The old leader may get
 /// more work, and late replies, before it hears of that.
-fn depose_leader(generator: &mut Generator) {
+pub(super) fn depose_leader(generator: &mut Generator) {
     let (old, anyone) = (generator.leader, Party::Anyone);
     if generator.chance(0.6) {
         generator.push(Step::Heal {});
@@ -256,7 +256,7 @@ fn cut(generator: &mut Generator) {
 
 /// Several servers stand for election while their requests or the votes are held. These then arrive
 /// sender by sender, with other faults in between.
-fn contest_election(generator: &mut Generator) {
+pub(super) fn contest_election(generator: &mut Generator) {
     let message = Message { subject: Some(Subject::Vote), is_reply: generator.chance(0.4) };
     let anyone = Party::Anyone;
     generator.push(hold_every(message, anyone, anyone));

@@ -2,7 +2,7 @@
 
 use super::*;
 use scenario::KeyOperation::Put;
-use scenario::{Action, Party};
+use scenario::{Action, AnyStep, Party};
 use std::collections::BTreeSet;
 use std::mem::discriminant;
 
@@ -19,7 +19,8 @@ fn every_scenario_can_be_saved_and_read_and_every_step_is_generated() {
 
 #[test]
 fn few_scenarios_require_a_steady_leader_and_about_half_have_late_copies() {
-    let scenarios = Vec::from_iter((0..2000).map(|seed| generate(Part::ALL[3], seed)));
+    let scenarios =
+        Vec::from_iter(usual_seeds(0).take(2000).map(|seed| generate(Part::ALL[3], seed)));
     let steady = scenarios.iter().filter(|it| it.steps.last() == Some(&Step::Settle {}));
     assert!((70..130).contains(&steady.count()));
     let scripts =
@@ -47,10 +48,32 @@ fn a_quarter_of_the_later_scenarios_with_clients_have_a_coarse_clock() {
     }
 }
 
+/// Returns the seeds from this one on, without those for races.
+fn usual_seeds(first: u64) -> impl Iterator<Item = u64> {
+    (first..).filter(|seed| !races::is_for_races(*seed))
+}
+
+#[test]
+fn two_of_five_early_scenarios_pause_threads_and_resume_that_after_each_settle() {
+    let is_pause = |step: &AnyStep| matches!(step, AnyStep::PauseInGaps { .. });
+    for part in Part::ALL {
+        let script = |seed| with_gap_pauses(generate(part, seed).into(), seed);
+        let mut scripts = Vec::from_iter((0..100).map(script));
+        scripts.retain(|script| script.steps.iter().any(is_pause));
+        assert_eq!(scripts.len(), 40, "{}", part.name);
+        for script in scripts {
+            let settles = |pair: &&[AnyStep]| pair[0] == AnyStep::Step(Step::Settle {});
+            assert!(script.steps.windows(2).filter(settles).all(|pair| is_pause(&pair[1])));
+            let read = crate::parts::scenario_edition().read_script(script.to_string().as_bytes());
+            assert_eq!(read, Ok(script));
+        }
+    }
+}
+
 /// Returns the scenarios of a part from the first crossing on.
 fn later_scenarios(name: &str) -> Vec<Scenario> {
     let part = crate::parts::part_named(name);
-    Vec::from_iter((FIRST_CROSSING..FIRST_CROSSING + 400).map(|seed| generate(part, seed)))
+    Vec::from_iter(usual_seeds(FIRST_CROSSING).take(400).map(|seed| generate(part, seed)))
 }
 
 #[test]

@@ -6,10 +6,14 @@ use harness::{Promise, ServerGroup, ServerLife, Slow};
 use labrt::sim::{self, Stall};
 use labrt::time::Duration;
 use labrt::{thread, world};
-use scenario::{Action, CrashPoint, Message, Outage, Party, Role, Selection, Step};
+use scenario::{Action, CrashPoint, Message, Outage, Party, Role, Selection, Span, Step};
 
 /// The time between two messages that are released, so that they arrive in order.
 const RELEASE_GAP: Duration = Duration::from_micros(200);
+
+/// How long a pause in a gap may reach into a step that settles. This is enough for a command to
+/// reach the followers with the heartbeats, and little of the time that the step allows.
+const LAST_MOMENT_OF_PAUSES: Duration = Duration::from_millis(300);
 
 const SLOW_DISK: Slow = Slow { one_in: 2, longest: Duration::from_millis(10) };
 
@@ -99,6 +103,26 @@ impl Stage {
         self.for_each(role, |group, server| {
             sim::stall_server(&group.server_name(server), stall, duration);
         }) && world::simulated()
+    }
+
+    /// A paused thread may hold a lock that the player needs, so no pause outlasts the steps.
+    pub(super) fn pause_in_gaps(&mut self, span: Span) -> bool {
+        sim::pause_in_gaps(self.duration(span), LAST_STEP.saturating_sub(world::elapsed()));
+        self.are_gaps_paused = true;
+        world::simulated()
+    }
+
+    /// Lets all late threads go on. After pauses in gaps, they may take a moment, whose end is
+    /// returned. A thread that is about to wait can then miss the wake-up for the settling command,
+    /// which no later command makes up for.
+    pub(super) fn end_pauses(&mut self) -> Option<Duration> {
+        if !std::mem::take(&mut self.are_gaps_paused) {
+            sim::release_late_threads();
+            return None;
+        }
+        sim::pause_in_gaps(Duration::ZERO, Duration::ZERO);
+        sim::release_late_threads_within(LAST_MOMENT_OF_PAUSES);
+        Some(world::elapsed() + LAST_MOMENT_OF_PAUSES)
     }
 
     /// Loses the requests of the other servers until this one leads. It wins only if its log is up

@@ -118,11 +118,16 @@ impl Choices {
         self.list.iter().filter(|choice| choice.kind == ChoiceKind::Late).count()
     }
 
+    /// The indexes of the choices that interrupt a thread or make it late.
+    #[doc(hidden)]
+    pub fn all_pauses(&self) -> impl Iterator<Item = usize> {
+        (0..self.len()).filter(|index| self.list[*index].is_pause())
+    }
+
     /// Whether the choice with this index keeps the thread with this identity from going on.
     pub(crate) fn pauses(&self, index: usize, identity: u64) -> bool {
         self.list.get(index).is_some_and(|choice| {
-            self.threads[choice.thread as usize].identity == identity
-                && (choice.kind == ChoiceKind::Late || choice.is_preemption())
+            self.threads[choice.thread as usize].identity == identity && choice.is_pause()
         })
     }
 
@@ -180,6 +185,10 @@ impl Choices {
 }
 
 impl Choice {
+    fn is_pause(&self) -> bool {
+        self.kind == ChoiceKind::Late || self.is_preemption()
+    }
+
     fn is_preemption(&self) -> bool {
         self.kind == ChoiceKind::Interrupts && self.value != u64::from(self.thread)
     }

@@ -41,6 +41,7 @@ use crate::world::Options;
 
 mod allocator;
 mod decisions;
+mod gap_pauses;
 mod held_timers;
 mod keys;
 mod late_threads;
@@ -122,6 +123,8 @@ pub(crate) struct Engine {
     late_at_points: bool,
     /// Threads may be late when they retake a lock that they have just released.
     late_at_relock: AtomicBool,
+    /// Threads may pause in their gaps, or could earlier in the run.
+    follows_gaps: AtomicBool,
     /// The part of this world that the watchdog sees.
     pub(super) monitor: Arc<WorldMonitor>,
     /// The threads that have not ended, by their slots.
@@ -167,6 +170,7 @@ impl Engine {
             is_ending: AtomicBool::new(false),
             late_at_points: state.late_threads.applies_to(LateOccasion::Point),
             late_at_relock: AtomicBool::new(state.late_threads.applies_to(LateOccasion::Relock)),
+            follows_gaps: AtomicBool::new(state.experiment.is_some()),
             monitor: Arc::new(WorldMonitor::new(options.name.clone(), seed).with_rules(&rules)),
             live_threads: SpinLock::default(),
             state: WorldLocalCell(RefCell::new(state)),
@@ -374,7 +378,6 @@ impl Engine {
 
     /// Does an operation that may return spuriously do so this time?
     pub(crate) fn draw_spurious(&self) -> bool {
-        // A script that leaves this choice out takes 0.
         !self.is_ending() && self.choose_below(SPURIOUS_ONE_IN) == 1
     }
 

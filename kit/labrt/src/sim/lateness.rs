@@ -9,6 +9,7 @@ use std::collections::BinaryHeap;
 use std::sync::Arc;
 
 use super::engine::TaskId;
+use super::gaps::{Gap, GapPauses};
 use super::options::{LateKind, LatenessSettings};
 use super::schedule::SplitMix;
 use super::stalls::{Stall, Stalls};
@@ -61,6 +62,7 @@ pub(super) struct LateThreads {
     /// shortest and the longest lateness.
     forced_relock_delays: Option<(u64, u64)>,
     stalls: Stalls,
+    gap_pauses: Option<GapPauses>,
     rng: SplitMix,
     /// The number of scheduling points until a thread is late again. It is drawn in advance,
     /// because rolling a die at each point would cost too much.
@@ -92,6 +94,7 @@ impl LateThreads {
             delay_range: lengths,
             forced_relock_delays: None,
             stalls: Stalls::default(),
+            gap_pauses: None,
             rng,
             points_until_delay: points_left,
             late,
@@ -133,6 +136,24 @@ impl LateThreads {
         self.stalls.0.clear();
     }
 
+    pub(super) fn set_gap_pauses(&mut self, pauses: GapPauses) {
+        self.gap_pauses = (!self.is_ruled_out).then_some(pauses);
+    }
+
+    pub(super) fn have_gap_pauses_ended(&self, now: u64) -> bool {
+        self.gap_pauses.as_ref().is_some_and(|pauses| pauses.until <= now)
+    }
+
+    /// How long a thread of a server pauses in this gap, if at all.
+    pub(super) fn draw_pause_in(
+        &mut self,
+        gap: Gap,
+        server: Option<Arc<str>>,
+        now: u64,
+    ) -> Option<u64> {
+        self.gap_pauses.as_mut()?.draw_pause(gap, server, now, &mut self.rng)
+    }
+
     /// How late a thread of this server is because of a stall, or else by the seed's choice.
     #[inline]
     pub(super) fn draw_delay_of(
@@ -149,6 +170,7 @@ impl LateThreads {
     /// From now on, no thread is late.
     pub(super) fn stop(&mut self) {
         self.end_stalls();
+        self.gap_pauses = None;
         (self.odds, self.forced_relock_delays) = (odds(LateKind::Off, false), None);
     }
 
@@ -200,6 +222,13 @@ impl LateThreads {
 
     pub(super) fn add(&mut self, until: u64, number: u64, task: TaskId) {
         self.late.push(Reverse((until, number, task)));
+    }
+
+    /// Ends all lateness by this time. Returns the threads that are late.
+    pub(super) fn shorten_to(&mut self, latest: u64) -> impl Iterator<Item = TaskId> {
+        let shortened = |Reverse((until, number, task))| Reverse((latest.min(until), number, task));
+        self.late = self.late.drain().map(shortened).collect();
+        self.late.iter().map(|Reverse((_, _, task))| *task)
     }
 
     /// The time at which the first late thread can run again.

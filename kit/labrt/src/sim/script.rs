@@ -368,6 +368,12 @@ impl Script {
         late
     }
 
+    /// Records a lateness that neither the policy nor the followed choices have decided.
+    pub(super) fn impose_lateness(&mut self, task: TaskId, now: u64, nanos: u64) {
+        let (place, _) = self.plan(task, ChoiceKind::Late, now);
+        self.record(task, place, ChoiceKind::Late, nanos, now);
+    }
+
     /// The thread's number in the record. Adds the thread if it is new.
     fn record_thread(&mut self, task: TaskId) -> u32 {
         let Thread { info, number, .. } = &mut self.threads[task as usize];

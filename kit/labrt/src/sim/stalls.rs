@@ -43,6 +43,14 @@ pub fn release_late_threads() {
     }
 }
 
+/// Lets all threads that are late run after at most this time.
+#[doc(hidden)]
+pub fn release_late_threads_within(time: Duration) {
+    if let Some(sim) = current_sim() {
+        sim.release_late_threads_within(time);
+    }
+}
+
 /// Keeps the sleeps and timeouts of these servers from ending, until [`release_timers`], but for
 /// no longer than `longest`. Their threads still wake for what they wait for.
 /// This has no effect on the OS.

@@ -1,15 +1,15 @@
-//! What a critical section has changed, as far as the solution's view shows it.
+//! What a critical section or an event loop has changed, as far as the solution's view shows it.
 
 use crate::accesses::Access;
 use course::{ActionKind, VariableChange};
 use trace::Entries as _;
 use trace::states::{State, Variable};
 
-/// Returns the states before and after the critical section that begins at this access.
+/// Returns the states before and after a change, or the critical section that begins at this access.
 fn states(accesses: &[Access], index: usize) -> Option<(&State, &State)> {
     let lock = &accesses[index];
     if lock.kind != ActionKind::Lock {
-        return None;
+        return lock.earlier_state.as_deref().zip(lock.state.as_deref());
     }
     let is_unlock = |it: &&Access| it.kind == ActionKind::Unlock && it.object == lock.object;
     let before = accesses[..index].iter().rfind(is_unlock)?.state.as_deref()?;

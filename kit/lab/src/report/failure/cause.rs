@@ -10,7 +10,7 @@ use crate::report::failed_step;
 use crate::report::finding::{self, is_change, is_look_at};
 use crate::run::unit_tests::FailedStep;
 use crate::text::{is_backtrace_line, printable_up_to};
-use course::{CauseId, CauseKind, NoteId, RaceSearch, Run, Statement};
+use course::{CauseId, CauseKind, NoteId, Run, Statement};
 use explain::{Finding, Kind};
 
 /// The message of a failure gets at most this many characters. The details contain all of it.
@@ -42,6 +42,7 @@ pub fn diagnose(explanation: &Explanation, step: Option<&FailedStep>) -> Diagnos
     if !is_known {
         add_evidence(&mut diagnosis, run, explanation);
     }
+    race::add_pause(&mut diagnosis, run);
     if let Some(step) = step {
         failed_step::add_to(&mut diagnosis, step);
     }
@@ -62,11 +63,7 @@ pub fn diagnose(explanation: &Explanation, step: Option<&FailedStep>) -> Diagnos
 
 /// Adds the cause that the kit has observed, if there is one.
 fn add_cause(diagnosis: &mut Diagnosis, run: &Run, explanation: &Explanation) -> bool {
-    if let Some(RaceSearch::Found(race)) = &run.race {
-        race::add(diagnosis, race, run);
-        return true;
-    }
-    if threads::add_deadlock(diagnosis, run) {
+    if race::add_cause(diagnosis, run) || threads::add_deadlock(diagnosis, run) {
         return true;
     }
     let Some(wrong) = explanation.first(Kind::Wrong) else { return false };

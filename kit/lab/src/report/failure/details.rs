@@ -11,7 +11,7 @@ use crate::run::profile::is_appeal;
 use crate::run::reproduce::{command_to_reproduce, command_to_shrink, command_to_simulate};
 use crate::run::unit_tests::FailedStep;
 use crate::text::{after, counted, short, typed};
-use course::{LabKind, MAKE, Part, RaceSearch, RunRecord, Statement, seed_with_version};
+use course::{LabKind, MAKE, Part, RunRecord, Statement, seed_with_version};
 use explain::{Finding, Kind};
 use trace::file;
 
@@ -42,9 +42,7 @@ pub fn of(failure: &Failure, explanation: &Explanation) -> Vec<Section> {
     details.extend(threads::in_full(run));
     details.extend(Statement::of(run).map(|statement| Section::new(statement.to_string())));
     details.extend(cause::rest_of_message(run));
-    if let Some(RaceSearch::Found(race)) = &run.race {
-        details.push(race::in_full(race, run));
-    }
+    details.extend(race::in_full(run));
     // The message of the failure already names its suspects.
     for finding in explanation.findings.iter().filter(|finding| finding.kind != Kind::Suspect) {
         details.push(finding::section(finding, language_of_user()));

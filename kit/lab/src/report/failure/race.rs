@@ -2,9 +2,54 @@
 
 use crate::language::say;
 use crate::report::diagnosis::{Diagnosis, Label, Reason, Section, SourceLine};
-use course::{ActionKind, Race, Run, ThreadAction, VariableChange};
+use course::{ActionKind, Race, RaceSearch, Run, ThreadAction, VariableChange};
 
-pub fn add(diagnosis: &mut Diagnosis, race: &Race, run: &Run) {
+/// Adds a race or a spurious wake-up that is proven to be the cause. Returns whether there is one.
+pub fn add_cause(diagnosis: &mut Diagnosis, run: &Run) -> bool {
+    match &run.race {
+        Some(RaceSearch::Found(race)) => add_race(diagnosis, race, run),
+        Some(RaceSearch::SpuriousWakeup(wait)) => add_spurious_wakeup(diagnosis, wait),
+        _ => return false,
+    }
+    true
+}
+
+/// Adds a pause that the failure needs, but that is not proven to be a race.
+pub fn add_pause(diagnosis: &mut Diagnosis, run: &Run) {
+    let (pause, note) = match &run.race {
+        Some(RaceSearch::OnePause(pause)) => (pause, None),
+        Some(RaceSearch::WithoutLines(pause)) => (pause, Some(missing_lines())),
+        _ => return,
+    };
+    // Such a pause is better evidence than the guesses at a transition's lines.
+    let other_quotes = std::mem::take(&mut diagnosis.quotes);
+    quote_ends(diagnosis, pause, Reason::Guess);
+    for quote in other_quotes {
+        if diagnosis.quotes.iter().all(|known| known.line != quote.line) {
+            diagnosis.quotes.push(quote);
+        }
+    }
+    let mut heading =
+        say!("the failure needs the pause between 1 and 2", "这次失败需要 1 和 2 之间的暂停");
+    if let Some(action) = pause.meanwhile.first().map(describe) {
+        heading += &say!("; meanwhile, {action}", "；在此期间，{action}");
+    }
+    diagnosis.sections.insert(0, Section::new(heading));
+    if let Some(note) = note {
+        diagnosis.remarks.insert(0, vec![(Label::Note, note)]);
+    }
+}
+
+fn missing_lines() -> String {
+    say!(
+        "this may be a race, but the build has no debug lines, so the callers of 1 and 2 are \
+         unknown (docs/report-labels.md#a-race)",
+        "这可能是竞争，但这次构建没有调试行号，所以不知道 1 和 2 的调用者\
+         （docs/zh/report-labels.md）"
+    )
+}
+
+fn add_race(diagnosis: &mut Diagnosis, race: &Race, run: &Run) {
     let Race { before, meanwhile, after, .. } = race;
     let function = SourceLine::name_of(&before.place);
     let others = match meanwhile.first().map(|other| SourceLine::name_of(&other.place)) {
@@ -17,14 +62,23 @@ pub fn add(diagnosis: &mut Diagnosis, race: &Race, run: &Run) {
             "race: {others} ran before the thread that {function} had spawned",
             "竞争：{others} 抢在 {function} 启动的线程之前运行了"
         ),
+        _ if before.place == after.place => say!(
+            "race: {others} ran in the middle of a line of {function}",
+            "竞争：{others} 在 {function} 的某一行中间运行了"
+        ),
         _ => say!(
             "race: {others} ran between two lines of {function}",
             "竞争：{others} 在 {function} 的两行之间运行了"
         ),
     });
-    diagnosis.quote(&after.place, Reason::Cause, format!("2. {}", verb(after)));
-    diagnosis.quote(&before.place, Reason::Cause, format!("1. {}", verb(before)));
+    quote_ends(diagnosis, race, Reason::Cause);
     if let Some(other) = meanwhile.first() {
+        // If no lock or event loop orders the two threads, the mistake may be on either side.
+        let is_locked = matches!(other.kind, ActionKind::Lock | ActionKind::Read);
+        if !is_locked && other.kind != ActionKind::Change && before.kind != ActionKind::Send {
+            let verb = verb(other);
+            diagnosis.quote(&other.place, Reason::Cause, say!("meanwhile, {verb}", "其间{verb}"));
+        }
         let action = describe(other);
         let mut section =
             Section::new(say!("between 1 and 2, {action}", "在 1 和 2 之间，{action}"));
@@ -37,18 +91,58 @@ pub fn add(diagnosis: &mut Diagnosis, race: &Race, run: &Run) {
     diagnosis.remark(Label::Note, evidence(race, run));
 }
 
+fn quote_ends(diagnosis: &mut Diagnosis, race: &Race, reason: Reason) {
+    let first = format!("1. {}", verb(&race.before));
+    let second = format!("2. {}", verb(&race.after));
+    if race.before.place == race.after.place {
+        diagnosis.quote(&race.after.place, reason, format!("{first}, {second}"));
+    } else {
+        diagnosis.quote(&race.after.place, reason, second);
+        diagnosis.quote(&race.before.place, reason, first);
+    }
+}
+
+fn add_spurious_wakeup(diagnosis: &mut Diagnosis, wait: &ThreadAction) {
+    let function = SourceLine::name_of(&wait.place);
+    diagnosis.lead_with(say!(
+        "{function} went on after a spurious wake-up",
+        "{function} 在一次虚假唤醒之后继续运行了"
+    ));
+    diagnosis.quote(&wait.place, Reason::Cause, say!("nobody notified it", "没有人通知它"));
+    diagnosis.sections.push(Section::new(say!(
+        "a wait on a condvar may return at any time. Put it into a loop that checks the condition \
+         again: `while`, not `if` (docs/locking-and-threads.md#condvars)",
+        "对条件变量的等待随时可能返回。把它放进一个再次检查条件的循环：用 `while`，不要用 `if`\
+         （docs/zh/locking-and-threads.md）"
+    )));
+    diagnosis.remark(
+        Label::Note,
+        say!(
+            "replays fail with this wake-up, and pass without it",
+            "有这次唤醒时重放会失败，没有时会通过"
+        ),
+    );
+}
+
 /// Returns everything that is known about the race, for the details of a report.
-pub fn in_full(race: &Race, run: &Run) -> Section {
+pub fn in_full(run: &Run) -> Option<Section> {
+    let RaceSearch::Found(race) = run.race.as_ref()? else { return None };
     let mut section = Section::new(evidence(race, run));
     for action in [&race.before].into_iter().chain(&race.meanwhile).chain([&race.after]) {
         let text = format!("{}: {}", action.thread, describe(action));
         section.add(format!("{:7.4}  ", action.seconds), text);
     }
-    section
+    Some(section)
 }
 
 fn evidence(race: &Race, run: &Run) -> String {
     let seed = race.seed;
+    if race.is_of_simpler_run {
+        return say!(
+            "a simpler run fails with this pause, and passes without it",
+            "一次更简单的运行有这次暂停时会失败，没有时会通过"
+        );
+    }
     if run.simulated.is_some() && run.seed == seed {
         return say!(
             "replays fail with this pause, and pass without it",
@@ -76,6 +170,12 @@ fn verb(action: &ThreadAction) -> String {
         ActionKind::Send => say!("sent on a channel", "向通道发送"),
         ActionKind::Save => say!("saved", "保存"),
         ActionKind::Wait => say!("took the lock to wait", "加锁并等待"),
+        ActionKind::Read => say!("took the read lock", "加读锁"),
+        ActionKind::Load => say!("read an atomic", "读取原子变量"),
+        ActionKind::Store => say!("wrote an atomic", "写入原子变量"),
+        ActionKind::Notify => say!("notified", "发出通知"),
+        ActionKind::Await => say!("began to wait", "开始等待"),
+        ActionKind::Change => say!("changed its state", "改变了状态"),
     }
 }
 

@@ -154,8 +154,7 @@ fn a_panic_is_only_the_place_of_the_harm() {
     assert!(text.contains("harm, in `on_request_vote`: it panicked here\n"), "{text}");
 }
 
-#[test]
-fn a_race_comes_before_a_wrong_transition_and_names_its_seed() {
+fn race_in_vote() -> Race {
     let action = |kind, place| ThreadAction {
         thread: String::from("S1/lib.rs:436"),
         kind,
@@ -165,12 +164,47 @@ fn a_race_comes_before_a_wrong_transition_and_names_its_seed() {
         changes: Vec::new(),
     };
     let first = line_with("raft/src/election.rs", "let candidate = request.candidate");
-    let race = Race {
+    Race {
         seed: 77,
+        is_of_simpler_run: false,
         before: action(ActionKind::Unlock, first),
         meanwhile: vec![action(ActionKind::Lock, applier().place.unwrap_or_default())],
         after: action(ActionKind::Lock, vote()),
-    };
+    }
+}
+
+/// Returns the words of the diagnosis for this result of the search.
+fn words_for(search: RaceSearch) -> String {
+    let mut run = failed(CauseKind::BrokenRule, CauseId::OneVotePerTerm, Vec::new());
+    run.race = Some(search);
+    let text = drawn(&explained(run, Vec::new(), None), None);
+    Vec::from_iter(text.split_whitespace()).join(" ")
+}
+
+#[test]
+fn a_pause_without_a_proof_is_shown_but_not_called_a_race_or_a_cause() {
+    let pause = Box::new(race_in_vote());
+    let alone = words_for(RaceSearch::OnePause(pause.clone()));
+    let without_lines = words_for(RaceSearch::WithoutLines(pause));
+    for words in [&alone, &without_lines] {
+        assert!(words.contains("1. released a lock") && words.contains("2. took"), "{words}");
+        assert!(words.contains("the failure needs the pause between 1 and 2"), "{words}");
+        assert!(!words.contains("race:") && !words.contains("cause"), "{words}");
+        assert!(!words.contains("has not found the faulty line"), "{words}");
+    }
+    assert!(without_lines.contains("no debug lines") && !alone.contains("no debug lines"));
+}
+
+#[test]
+fn a_spurious_wakeup_comes_with_the_rule_for_waits() {
+    let words = words_for(RaceSearch::SpuriousWakeup(Box::new(race_in_vote().after)));
+    assert!(words.starts_with("error: `on_request_vote` went on after a spurious wake-up"));
+    assert!(words.contains("`while`, not `if`"), "{words}");
+}
+
+#[test]
+fn a_race_comes_before_a_wrong_transition_and_names_its_seed() {
+    let race = race_in_vote();
     let mut run = failed(CauseKind::BrokenRule, CauseId::OneVotePerTerm, Vec::new());
     run.race = Some(RaceSearch::Found(Box::new(race)));
     let text = drawn(&explained(run, vec![wrong_step()], None), None);

@@ -11,7 +11,7 @@ use std::fs;
 
 /// The work of a search for a report, in scheduling points. It takes a few seconds.
 const UNOPTIMIZED_POINTS: u64 = 1_000_000;
-const OPTIMIZED_POINTS: u64 = 5_000_000;
+const OPTIMIZED_POINTS: u64 = 10_000_000;
 
 /// A search does not begin unless its budget is enough for this many runs.
 const MIN_RUNS: u64 = 10;
