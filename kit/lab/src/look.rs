@@ -32,6 +32,9 @@ pub struct Look {
     inputs: String,
     /// Whether only the checks that need no compiler have run.
     pub is_of_reference: bool,
+    /// Whether its stages are the longer ones of the optimized build.
+    #[serde(default)]
+    pub is_optimized: bool,
     pub steps: TestedSteps,
     /// The seeds with which each test has passed, or has failed only by chance.
     pub passed: BTreeMap<String, Ranges>,

@@ -18,10 +18,12 @@ use crate::look::{Look, inputs_of};
 use crate::report::console::Console;
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::{Interrupt, was_interrupted};
+use crate::run::marks::{is_built_in_background, is_kit_compiled};
 use crate::run::profile::Profile;
 use crate::scenario_files::InvalidFile;
 use crate::select::{SelectedTest, parts_of};
 use crate::session::selected;
+use crate::sources::is_unedited_reference;
 use crate::test::{has_second_look, test, test_selected};
 use crate::{kept_runs, next};
 use course::{Course, Part};
@@ -44,8 +46,7 @@ pub fn test_and_advise(
     if exit != Exit::Passed {
         return Ok(exit);
     }
-    let optimized = Some(Profile::of(arguments, &tests) == Profile::Optimized);
-    let common = TestArguments { optimized, ..arguments.clone() };
+    let common = arguments_after(arguments, &tests);
     let mut looks = Vec::new();
     for &(part, ref inputs) in &parts {
         let look = take(course, part, inputs, &common);
@@ -67,6 +68,25 @@ pub fn test_and_advise(
     Ok(exit)
 }
 
+/// Returns the arguments for the look after these graded tests. It chooses its own build, unless
+/// the user has chosen one, or the tests have used the optimized one.
+pub fn arguments_after(graded: &TestArguments, tests: &[SelectedTest]) -> TestArguments {
+    let was_optimized = Profile::of(graded, tests) == Profile::Optimized;
+    TestArguments {
+        optimized: was_optimized.then_some(true).or(graded.optimized),
+        ..graded.clone()
+    }
+}
+
+/// Whether the optimized build exists, so that only the learner's edits need to be compiled for it.
+/// Then it plays ten times as many scenarios in the same time. Its first build would take minutes.
+fn is_optimized_build_ready(part: &Part) -> bool {
+    let Ok(target) = Cargo::new(&Interrupt::default()).target_directory() else { return false };
+    is_kit_compiled(&part.package, Profile::Optimized, &target)
+        && !is_built_in_background(&target)
+        && !is_unedited_reference(part)
+}
+
 fn is_whole(part: &Part, tests: &[SelectedTest]) -> bool {
     tests.iter().filter(|selected| selected.part.name == part.name).count() == part.tests.len()
 }
@@ -75,7 +95,13 @@ fn is_whole(part: &Part, tests: &[SelectedTest]) -> bool {
 /// `inputs` are those with which the tests were built. Returns `None` if they have changed since.
 pub fn take(course: &Course, part: &Part, inputs: &str, common: &TestArguments) -> Option<Look> {
     let mut look = Look::with_inputs(part, inputs);
-    let has_passed = look.has_passed();
+    let is_optimized = common.optimized.unwrap_or_else(|| is_optimized_build_ready(part));
+    let common = &TestArguments { optimized: Some(is_optimized), ..common.clone() };
+    // A faster build continues a look that has passed without it.
+    let has_passed = look.has_passed() && (look.is_optimized || !is_optimized);
+    if !has_passed {
+        look.is_optimized = is_optimized;
+    }
     let earlier_finding = look.failed_run.take();
     let searched = match has_passed {
         true => Ok(()),

@@ -1,6 +1,7 @@
 //! Chooses the build in which tests run. The request decides, so the same command always runs the
-//! same code, whatever was built before. Only a run that repeats an exchange without end moves a
-//! replay or a hunt's shrinking to the optimized build.
+//! same code, whatever was built before. There are two exceptions. A run that repeats an exchange
+//! without end moves a replay or a hunt's shrinking to the optimized build, and the second look
+//! uses that build if it exists.
 
 use crate::arguments::TestArguments;
 use crate::select::SelectedTest;

@@ -9,7 +9,6 @@ use crate::next::{next, step_of_test};
 use crate::position::{Need, Position, current_part, failed_test, need_in};
 use crate::progress::{Last, Progress};
 use crate::report::console::Console;
-use crate::run::profile::Profile;
 use crate::second_look;
 use crate::select::{part_named, played_for};
 use crate::session::selected;
@@ -72,15 +71,13 @@ pub fn round(course: &Course, common: &TestArguments) -> Result<Exit, CommandErr
     })
 }
 
-/// Returns the arguments of the second look, which uses the build of the graded tests.
 fn for_look(
     course: &Course,
     part: &Part,
     common: &TestArguments,
 ) -> Result<TestArguments, CommandError> {
     let graded = arguments_for(common, &part.name, Mode::Sim, None);
-    let profile = Profile::of(&graded, &selected(course, &graded)?);
-    Ok(TestArguments { optimized: Some(profile == Profile::Optimized), ..graded })
+    Ok(second_look::arguments_after(&graded, &selected(course, &graded)?))
 }
 
 fn key_to_press(look: Option<&Look>) -> String {
