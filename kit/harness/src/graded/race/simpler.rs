@@ -132,7 +132,7 @@ impl Suspect {
         };
         let only_gap = OnlyGap {
             kind: self.kind,
-            one_in: [2, 1, 4][attempt as usize % 3],
+            one_in: [1, 2, 4][attempt as usize % 3],
             longest: SHORT_PAUSE.max(length * 3 / 2),
             variant: attempt,
         };

@@ -16,6 +16,9 @@ use crate::sim::trace::{ObjectNumber, Op};
 use crate::wait::Site;
 use crate::watch::{GapEnd, GapKind};
 
+/// For so long, a server either pauses in the gap of an experiment or does not.
+const TURN_NANOS: u64 = 3_000_000_000;
+
 impl Engine {
     pub(crate) fn pause_in_gaps(&self, longest: Duration, duration: Duration) {
         let mut state = self.state();
@@ -97,7 +100,7 @@ impl EngineState {
         let is_of_server = info.server.is_some() || task.is_in_server_call;
         let identity = info.seed;
         let server = info.server.clone();
-        let imposed = self.pause_of_experiment(identity, end, gap);
+        let imposed = self.pause_of_experiment(identity, server.as_deref(), end, gap);
         let EngineState { late_threads, script, running, now, .. } = self;
         if let (Some(length), Some(script)) = (imposed, &mut *script) {
             script.impose_lateness(*running, *now, length);
@@ -112,7 +115,13 @@ impl EngineState {
         }
     }
 
-    fn pause_of_experiment(&mut self, identity: u64, end: GapEnd, gap: Option<Gap>) -> Option<u64> {
+    fn pause_of_experiment(
+        &mut self,
+        identity: u64,
+        server: Option<&str>,
+        end: GapEnd,
+        gap: Option<Gap>,
+    ) -> Option<u64> {
         let experiment = self.experiment.as_mut()?;
         let points = self.points;
         if let Some(extra) = experiment.extra_pause.take_if(|it| it.is_due(identity, points, end)) {
@@ -124,7 +133,11 @@ impl EngineState {
         if !is_meant || self.late_threads.have_gap_pauses_ended(self.now) {
             return None;
         }
+        // Many races need other servers that keep working, so the servers take turns.
+        let turn = mix(only.variant, self.now / TURN_NANOS);
+        let has_turn = SplitMix::new(turn, server.unwrap_or_default()).below(2) == 0;
         let mut rng = SplitMix::new(mix(only.variant, points), "only gap");
-        (rng.below(only.one_in) == 0).then(|| draw_length(nanos(only.longest), &mut rng))
+        let is_paused = has_turn && rng.below(only.one_in) == 0;
+        is_paused.then(|| draw_length(nanos(only.longest), &mut rng))
     }
 }
