@@ -18,7 +18,7 @@ struct Budget {
 
 const UNOPTIMIZED: Budget = Budget {
     points_of_hunt: 300_000,
-    most_scenarios: 20,
+    most_scenarios: 25,
     points_beyond: 300_000,
     points_of_one_test: 100_000,
 };
