@@ -30,6 +30,20 @@ const WRONG_RULE: Bug = Bug {
 const NOTHING_APPLIED: Bug =
     Bug { file: "raft/src/event_loop.rs", old: "self.fetch_for_service();", new: "" };
 
+/// The race of the lesson on threads: `start` checks its role in one event, and appends in the next.
+const RACE: [Bug; 2] = [
+    Bug {
+        file: "raft/src/raft.rs",
+        old: "self.ask(|to| Event::Start(command, to))?",
+        new: "self.state().1.then_some(())?;\nself.ask(|to| Event::Start(command, to))?",
+    },
+    Bug {
+        file: "raft/src/event_loop.rs",
+        old: "state.propose(command)",
+        new: "Some((state.log.append(crate::log::Entry { term: state.term, command }), state.term))",
+    },
+];
+
 impl Bug {
     fn planted_in(&self, solution: &Sources) -> Result<Sources, String> {
         let mut sources = solution.clone();
@@ -45,7 +59,12 @@ pub fn check_patch(skeleton: &Sources, edition: &Edition) -> Result<(), Problem>
     let solution = with_own_threads(skeleton, edition)?;
     WRONG_RULE.planted_in(&solution)?;
     NOTHING_APPLIED.planted_in(&solution)?;
+    with_race(&solution)?;
     Ok(())
+}
+
+fn with_race(solution: &Sources) -> Result<Sources, String> {
+    RACE.iter().try_fold(solution.clone(), |sources, bug| bug.planted_in(&sources))
 }
 
 pub fn follow_page(_: &CheckRun) -> Result<(), Problem> {
@@ -56,6 +75,8 @@ pub fn follow_page(_: &CheckRun) -> Result<(), Problem> {
     pass_without_advice(&tree, edition)?;
     tree.sources = WRONG_RULE.planted_in(&solution)?;
     name_the_transition(&tree, edition)?;
+    tree.sources = with_race(&solution)?;
+    show_the_race(&tree)?;
     tree.sources = NOTHING_APPLIED.planted_in(&solution)?;
     point_to_the_page(&tree)?;
     tree.sources = solution;
@@ -86,6 +107,16 @@ fn name_the_transition(tree: &LearnerTree, edition: &Edition) -> Result<(), Prob
     println!("{report}");
     let is_named = report.contains(" guess, in `") && report.contains("commitIndex: ");
     require(is_named, "the report names the transition", &report)
+}
+
+fn show_the_race(tree: &LearnerTree) -> Result<(), Problem> {
+    tree.save()?;
+    let command = ["sim", "TEST=lesson-paused-start", "SEEDS=200", "OPTIMIZED=0", "LC_ALL=C"];
+    let (_, report) = tree.work_tree.run_make(&command)?;
+    println!("{report}");
+    let facts = ["two lines of `start`", "1. sent on a channel", "2. sent on a", "-> follower"];
+    let is_shown = facts.iter().all(|fact| report.contains(fact));
+    require(is_shown, "the report shows the two events, and the change between them", &report)
 }
 
 /// The words of the failing step name functions that this solution lacks.

@@ -3,7 +3,8 @@
 //!
 //! The size of the look was chosen on the bugs with even numbers. Together with the step tests and
 //! one seed beyond the course, 20 scenarios found as many of Raft's bugs as 100 did. The services'
-//! bugs often needed over 100 scenarios, which their optimized build can afford.
+//! bugs often needed over 100 scenarios, which their optimized build can afford. The scenarios for
+//! races were tuned on the bugs in `checks/zoo/races` whose names begin with `t`.
 
 use super::correct::{departs_from_a_step, tested};
 use super::run::{Specimen, ZooRunner};

@@ -93,20 +93,20 @@ impl ShrinkSearch<'_> {
         };
         let kept = self.keep(&run, &found, shrunk)?;
         let Some((mut smaller, shrunk)) = kept else { return Ok(None) };
-        // The list of the remaining choices shows a single pause, which is evidence of its own.
-        let has_one_pause = shrunk.to.late + shrunk.to.preemptions == 1;
-        let on_race = self.find_race(&mut smaller).filter(|_| !has_one_pause);
+        let on_race = self.find_race(&mut smaller, &shrunk.to);
         Ok(Some(self.report(&smaller, &shrunk, on_race)))
     }
 
     /// Adds its race to a run. Without one, returns how the search has ended.
-    fn find_race(&self, run: &mut Run) -> Option<&'static str> {
+    fn find_race(&self, run: &mut Run, size: &RunSize) -> Option<&'static str> {
         const UNFINISHED: &str = "the search for a race has proved nothing";
         eprintln!("checking whether the failure needs a paused thread");
         let runner = self.session.runner(self.built);
         match runner.find_race_thoroughly(&self.selected, run, self.built.profile) {
             Some(RaceSearch::Unfinished) => Some(UNFINISHED),
             None if self.session.interrupt.signal().is_some() => Some(UNFINISHED),
+            // The list of the remaining choices shows that pause, which is evidence of its own.
+            None if size.late + size.preemptions == 1 => None,
             None => Some("the kit found no evidence of a race, which does not rule one out"),
             found => {
                 run.race = found;

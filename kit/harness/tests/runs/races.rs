@@ -206,3 +206,37 @@ fn a_search_without_enough_work_claims_nothing() {
         assert!(matches!(answer, Some(RaceSearch::Unfinished | RaceSearch::OnePause(_))));
     }
 }
+
+/// Runs itself again in a copy of this program from which the debug lines are removed.
+#[cfg(target_os = "linux")]
+#[test]
+fn without_debug_lines_the_pause_is_shown_at_the_lines_of_its_locks() {
+    use std::{env, process::Command};
+    const IS_STRIPPED: &str = "IS_STRIPPED";
+    if env::var_os(IS_STRIPPED).is_none() {
+        let directory = Directory::new();
+        let copy = directory.0.join("stripped");
+        let mut strip = Command::new("strip");
+        strip.arg("--strip-debug").arg("-o").arg(&copy).arg(env::current_exe().unwrap());
+        assert!(strip.status().unwrap().success());
+        let mut test = Command::new(copy);
+        let output = test.args(["--exact", &super::test_name()]).env(IS_STRIPPED, "1").output();
+        let text = String::from_utf8(output.unwrap().stdout).unwrap();
+        return assert!(text.contains("1 passed"), "{text}");
+    }
+    let scenario = || {
+        let number = Mutex::new(0);
+        let add = || {
+            let seen = *number.lock();
+            *number.lock() = seen + 1;
+        };
+        thread::scope(|scope| _ = [scope.spawn(add), scope.spawn(add)]);
+        assert_eq!(number.into_inner(), 2);
+        FIGURES
+    };
+    for answer in search(ENOUGH_POINTS, scenario) {
+        let Some(RaceSearch::WithoutLines(pause)) = answer else { panic!("{answer:?}") };
+        assert_eq!(code(&pause.before), "let seen = *number.lock();");
+        assert_eq!(code(&pause.after), "*number.lock() = seen + 1;");
+    }
+}
