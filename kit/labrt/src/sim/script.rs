@@ -349,15 +349,16 @@ impl Script {
         chosen
     }
 
-    /// How late the thread is, if at all.
+    /// How late the thread is, if at all. An `imposed` lateness overrides the plan.
     pub(super) fn decide_lateness(
         &mut self,
         task: TaskId,
         now: u64,
+        imposed: Option<u64>,
         by_policy: impl FnOnce() -> Option<u64>,
     ) -> Option<u64> {
         let (place, plan) = self.plan(task, ChoiceKind::Late, now);
-        let late = match plan {
+        let late = match imposed.map_or(plan, PlannedChoice::Given) {
             PlannedChoice::Free => by_policy(),
             PlannedChoice::Plain => None,
             PlannedChoice::Given(nanos) => Some(nanos),
@@ -366,12 +367,6 @@ impl Script {
             self.record(task, place, ChoiceKind::Late, nanos, now);
         }
         late
-    }
-
-    /// Records a lateness that neither the policy nor the followed choices have decided.
-    pub(super) fn impose_lateness(&mut self, task: TaskId, now: u64, nanos: u64) {
-        let (place, _) = self.plan(task, ChoiceKind::Late, now);
-        self.record(task, place, ChoiceKind::Late, nanos, now);
     }
 
     /// The thread's number in the record. Adds the thread if it is new.

@@ -97,7 +97,14 @@ fn suspects(original: &Observed, first: Option<GapKind>) -> Vec<Suspect> {
         let length = gap.length_in(accesses);
         if let Some(known) = suspects.iter_mut().find(|it| it.kind == kind) {
             known.lengths.push(length);
-        } else if suspects.len() < MAX_SUSPECTS && lines::describe(gap, accesses, 0).is_some() {
+            continue;
+        }
+        // Nothing could refute a witness against a new thread, which has no earlier operation.
+        let is_provable = !kind.starts_thread || Some(kind) == first;
+        if is_provable
+            && suspects.len() < MAX_SUSPECTS
+            && lines::describe(gap, accesses, 0).is_some()
+        {
             let lengths = vec![length];
             suspects.push(Suspect {
                 kind,

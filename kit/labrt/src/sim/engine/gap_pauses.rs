@@ -101,17 +101,15 @@ impl EngineState {
         let identity = info.seed;
         let server = info.server.clone();
         let imposed = self.pause_of_experiment(identity, server.as_deref(), end, gap);
-        let EngineState { late_threads, script, running, now, .. } = self;
-        if let (Some(length), Some(script)) = (imposed, &mut *script) {
-            script.impose_lateness(*running, *now, length);
-            return imposed;
+        if gap.is_none() && imposed.is_none() {
+            return None;
         }
-        let gap = gap?;
-        let mut by_policy =
-            || is_of_server.then(|| late_threads.draw_pause_in(gap, server.clone(), *now))?;
+        let EngineState { late_threads, script, running, now, .. } = self;
+        let gap = gap.filter(|_| is_of_server);
+        let by_policy = || late_threads.draw_pause_in(gap?, server, *now);
         match script {
             None => by_policy(),
-            Some(script) => script.decide_lateness(*running, *now, by_policy),
+            Some(script) => script.decide_lateness(*running, *now, imposed, by_policy),
         }
     }
 
