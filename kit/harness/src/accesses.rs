@@ -123,6 +123,14 @@ impl Access {
         matches!(self.kind, ActionKind::Load | ActionKind::Store)
     }
 
+    /// New threads, servers and channels are all numbered from the start, so their kinds count too.
+    pub(crate) fn has_object_of(&self, other: &Access) -> bool {
+        let is_numbered_apart =
+            |it: &Access| matches!(it.kind, ActionKind::Spawn | ActionKind::Save);
+        self.object == other.object
+            && (self.kind == other.kind || !is_numbered_apart(self) && !is_numbered_apart(other))
+    }
+
     /// Whether the order of this access and another thread's can matter.
     pub(crate) fn conflicts_with(&self, other: &Access) -> bool {
         use ActionKind::{Await, Change, Load, Lock, Notify, Read, Save, Send, Store};

@@ -34,7 +34,7 @@ pub struct Look {
     pub is_of_reference: bool,
     /// Whether its stages are the longer ones of the optimized build.
     #[serde(default)]
-    pub is_optimized: bool,
+    pub is_long: bool,
     pub steps: TestedSteps,
     /// The seeds with which each test has passed, or has failed only by chance.
     pub passed: BTreeMap<String, Ranges>,

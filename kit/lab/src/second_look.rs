@@ -97,10 +97,11 @@ pub fn take(course: &Course, part: &Part, inputs: &str, common: &TestArguments) 
     let mut look = Look::with_inputs(part, inputs);
     let is_optimized = common.optimized.unwrap_or_else(|| is_optimized_build_ready(part));
     let common = &TestArguments { optimized: Some(is_optimized), ..common.clone() };
-    // A faster build continues a look that has passed without it.
-    let has_passed = look.has_passed() && (look.is_optimized || !is_optimized);
+    // A faster build continues a look that has passed without it. A finding of a long look must
+    // be reached again in either build.
+    let has_passed = look.has_passed() && (look.is_long || !is_optimized);
     if !has_passed {
-        look.is_optimized = is_optimized;
+        look.is_long = is_optimized || look.is_long && look.failed_run.is_some();
     }
     let earlier_finding = look.failed_run.take();
     let searched = match has_passed {

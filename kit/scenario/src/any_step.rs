@@ -37,7 +37,10 @@ impl AnyStep {
         match self {
             AnyStep::Step(step) => step.entry_count(),
             AnyStep::KillController {} => 1,
-            _ => 0,
+            AnyStep::Repeat { .. }
+            | AnyStep::CoarseClock {}
+            | AnyStep::Letters {}
+            | AnyStep::PauseInGaps { .. } => 0,
         }
     }
 
@@ -66,7 +69,10 @@ impl AnyStep {
             AnyStep::Step(KILL_IN_VERSION_1) if part.has_deaths() => None,
             AnyStep::Step(step) => Some(step.clone()),
             AnyStep::KillController {} => Some(KILL_IN_VERSION_1),
-            _ => None,
+            AnyStep::Repeat { .. }
+            | AnyStep::CoarseClock {}
+            | AnyStep::Letters {}
+            | AnyStep::PauseInGaps { .. } => None,
         }
     }
 }

@@ -229,6 +229,23 @@ fn a_spurious_wakeup_that_a_poll_survives_is_not_blamed_for_another_bug() {
 }
 
 #[test]
+fn a_correct_loop_around_a_wait_is_not_blamed_for_a_race_behind_it() {
+    let scenario = || {
+        with_queue(|items, filled| {
+            let mut items = items.lock();
+            filled.wait_while(&mut items, |items| *items == 0);
+            *items -= 1;
+        });
+        let counter = AtomicU64::new(0);
+        together(|| _ = next_number(&counter), || _ = next_number(&counter));
+        assert_eq!(counter.into_inner(), 2);
+        FIGURES
+    };
+    let is_spurious = |it: &RaceSearch| matches!(it, RaceSearch::SpuriousWakeup(_));
+    assert!(!search(ENOUGH_POINTS, scenario).iter().flatten().any(is_spurious));
+}
+
+#[test]
 fn the_only_pause_of_a_run_is_shown_although_it_is_no_race() {
     let scenario = || {
         on_server(|| {

@@ -119,7 +119,7 @@ impl Search {
             look.steps = test_steps(part.student_crate(), part, &self.interrupt, &artifacts);
         }
         let mut stops = Vec::new();
-        for arguments in stages::of(course, part, common) {
+        for arguments in stages::of(course, part, common, look.is_long) {
             let mut tests = selected(course, &arguments)?;
             tests.retain(|selected| may_compile || selected.part.binary == part.binary);
             let mut deadline = None;

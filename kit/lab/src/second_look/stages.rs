@@ -33,9 +33,14 @@ const OPTIMIZED: Budget = Budget {
 /// A finish runs at least this many seeds of each test beyond the course.
 const MOST_SEEDS: u64 = 10;
 
-/// Returns the stages for the build and the settings of the graded tests. The hunt comes first,
+/// Returns the stages for the settings of the graded tests. The hunt comes first,
 /// because it is in the program that has just run.
-pub fn of(course: &Course, part: &Part, graded: &TestArguments) -> Vec<TestArguments> {
+pub fn of(
+    course: &Course,
+    part: &Part,
+    graded: &TestArguments,
+    is_long: bool,
+) -> Vec<TestArguments> {
     let cores = available_parallelism().map_or(1, usize::from);
     let common = TestArguments {
         request: graded.request.clone(),
@@ -44,7 +49,7 @@ pub fn of(course: &Course, part: &Part, graded: &TestArguments) -> Vec<TestArgum
         skips_reports: true,
         ..TestArguments::default()
     };
-    let budget = if graded.optimized == Some(true) { OPTIMIZED } else { UNOPTIMIZED };
+    let budget = if is_long { OPTIMIZED } else { UNOPTIMIZED };
     let hunt = course.hunt(part).map(|hunt| scenarios(hunt, &budget, &common));
     let beyond = course.beyond(part).and_then(|beyond| short_tests(beyond, &budget, &common));
     hunt.into_iter().chain(beyond).collect()

@@ -15,7 +15,7 @@ const MAX_GAPS_PER_PAIR: usize = 60;
 /// How many accesses of other threads are considered for the report.
 const MAX_INTRUDERS: usize = 12;
 
-/// How many accesses before and after an atomic operation are searched for a conflict.
+/// How far a search among the accesses around one goes, so that a long run stays cheap.
 const MAX_NEARBY: usize = 2000;
 
 /// A pause that is moved ends within this time of the original, at up to this many earlier times.
@@ -103,7 +103,7 @@ pub(super) fn suspects(accesses: &[Access], choices: &Choices) -> Vec<Gap> {
     }
     // One pause may lie in several gaps. The likeliest uses one object twice, or is the shortest.
     sorted::sort_by_key(&mut gaps, |gap| {
-        let has_two_objects = accesses[gap.start].object != accesses[gap.end].object;
+        let has_two_objects = !accesses[gap.start].has_object_of(&accesses[gap.end]);
         let last_pause = gap.pauses.last().copied();
         (
             Reverse(last_pause),
@@ -148,8 +148,8 @@ fn is_contended(accesses: &[Access], index: usize) -> bool {
 
 /// Returns the gaps from the last use of the same object, and from the last operation of all.
 fn ending_at(accesses: &[Access], choices: &Choices, starts: &[usize], end: usize) -> Vec<Gap> {
-    let object = accesses[end].object;
-    let same_object = starts.iter().rfind(|it| accesses[**it].object == object);
+    let after = &accesses[end];
+    let same_object = starts.iter().rfind(|it| accesses[**it].has_object_of(after));
     let mut candidates = Vec::from_iter(same_object.into_iter().chain(starts.last()));
     candidates.dedup();
     let mut gaps = Vec::new();
@@ -157,7 +157,7 @@ fn ending_at(accesses: &[Access], choices: &Choices, starts: &[usize], end: usiz
         let Some(mut gap) = between(accesses, choices, *start, end) else { continue };
         let earlier = starts.iter().rfind(|it| Some(**it) < gap.first);
         let other_object = earlier.filter(|it| {
-            accesses[**it].kind != ActionKind::Spawn && accesses[**it].object != object
+            accesses[**it].kind != ActionKind::Spawn && !accesses[**it].has_object_of(after)
         });
         gap.wider = other_object.and_then(|it| between(accesses, choices, *it, end)).map(Box::new);
         gaps.push(gap);
@@ -187,11 +187,12 @@ fn between(accesses: &[Access], choices: &Choices, start: usize, end: usize) -> 
 /// lose its turn on a disk, or on a channel that is not the way to an event loop's state.
 fn may_be_outdated(accesses: &[Access], spawn: usize, end: usize) -> bool {
     let after = &accesses[end];
-    let earlier = || accesses[..spawn].iter().rev().filter(|it| it.object == after.object);
-    let is_to_event_loop = |it: &Access| it.kind == ActionKind::Change && it.object == after.object;
+    let earlier = accesses[..spawn].iter().rev().take(MAX_NEARBY);
+    let mut uses = earlier.chain(&accesses[spawn..end]).filter(|it| it.has_object_of(after));
     let is_output = matches!(after.kind, ActionKind::Send | ActionKind::Save)
-        && !accesses[..end].iter().rev().any(is_to_event_loop);
-    is_output || earlier().any(|it| it.thread == accesses[spawn].thread)
+        && !uses.any(|it| it.kind == ActionKind::Change);
+    let is_by_parent = |it: &Access| it.thread == accesses[spawn].thread && it.has_object_of(after);
+    is_output || accesses[..spawn].iter().rev().take(MAX_NEARBY).any(is_by_parent)
 }
 
 fn first_of(accesses: &[Access], start: usize) -> Option<usize> {

@@ -3,7 +3,7 @@
 
 use super::gaps::Gap;
 use super::lines;
-use super::trials::{Observed, Plan, Trial, Trials, Unproven};
+use super::trials::{Observed, Plan, Trial, Trials, Unproven, first_where};
 use course::{Race, SortedSet};
 use labrt::watch::{Experiment, GapKind};
 
@@ -24,11 +24,12 @@ pub(super) struct Proven {
     pub(super) race: Race,
     pub(super) kind: GapKind,
     pub(super) lacks_debug_lines: bool,
+    /// Whether the run passes without the pauses in the other gaps.
+    pub(super) needs_other_gaps: bool,
 }
 
 enum Round {
-    /// The flag says whether the run also fails without the pauses in all other gaps.
-    Proven(Box<Proven>, bool),
+    Proven(Box<Proven>),
     /// No pause was proven, but this run fails with fewer of them.
     StillFails(Trial),
     Nothing,
@@ -76,17 +77,13 @@ pub(super) fn needs_the_gap(
         }
         let kind = gap.kind_in(&run.accesses);
         let lacks_debug_lines = lines::lacks_debug_lines(gap, &run.accesses);
-        return Ok(Some(Proven { race, kind, lacks_debug_lines }));
+        return Ok(Some(Proven { race, kind, lacks_debug_lines, needs_other_gaps: false }));
     }
     Ok(None)
 }
 
 impl Proof<'_, '_> {
-    /// Also returns whether the pauses in that gap are enough to make the run fail.
-    pub(super) fn prove(
-        &mut self,
-        original: &Observed,
-    ) -> Result<Option<(Proven, bool)>, Unproven> {
+    pub(super) fn prove(&mut self, original: &Observed) -> Result<Option<Proven>, Unproven> {
         let mut round = self.try_gaps(original)?;
         // Without one pause, another thread may lose the same race. Its gap shows only in that run.
         for _ in 0..MAX_FURTHER_ROUNDS {
@@ -94,11 +91,7 @@ impl Proof<'_, '_> {
             let Some(observed) = self.trials.observe(simpler.keeping(|_| true))? else { break };
             round = self.try_gaps(&observed)?;
         }
-        Ok(if let Round::Proven(proven, is_enough) = round {
-            Some((*proven, is_enough))
-        } else {
-            None
-        })
+        Ok(if let Round::Proven(proven) = round { Some(*proven) } else { None })
     }
 
     /// Takes out one pause after the other, from the last on, as long as the run still fails.
@@ -124,7 +117,8 @@ impl Proof<'_, '_> {
             } else if self.decides_variants(run, gap, &needless)?
                 && let Some(proven) = needs_the_gap(self.trials, run, gap, &rest)?
             {
-                return Ok(Round::Proven(Box::new(proven), self.is_enough(observed, gap)?));
+                let needs_other_gaps = !self.is_enough(observed, gap)?;
+                return Ok(Round::Proven(Box::new(Proven { needs_other_gaps, ..proven })));
             }
             tried += 1;
             if tried == MAX_GAPS_PER_ROUND {
@@ -147,17 +141,11 @@ impl Proof<'_, '_> {
         run: &Trial,
         gaps: &[Gap],
     ) -> Result<Option<usize>, Unproven> {
-        let mut open = 0..gaps.len();
-        while !open.is_empty() {
-            let middle = open.start.midpoint(open.end);
-            let beginning = run.keeping(|it| it < gaps[middle].later_choices);
-            if self.trials.run(beginning)?.failure == run.failure {
-                open.start = middle + 1;
-            } else {
-                open.end = middle;
-            }
-        }
-        Ok(open.start.checked_sub(1))
+        let insufficient = first_where(gaps.len(), |index| {
+            let beginning = run.keeping(|it| it < gaps[index].later_choices);
+            Ok(self.trials.run(beginning)?.failure != run.failure)
+        })?;
+        Ok(insufficient.checked_sub(1))
     }
 
     fn decides_variants(

@@ -7,7 +7,7 @@
 use super::gaps::Gap;
 use super::lines;
 use super::proof::{Proven, needs_the_gap};
-use super::trials::{Observed, Plan, Trial, Trials, Unproven};
+use super::trials::{Observed, Plan, Trial, Trials, Unproven, first_where};
 use course::{Race, SortedSet};
 use labrt::sim::Choices;
 use labrt::time::Duration;
@@ -26,9 +26,9 @@ const SHORT_PAUSE: Duration = Duration::from_millis(4);
 /// After a pause, the thread may have to wait for a lock before its gap ends.
 const TIME_AFTER_PAUSE: Duration = Duration::from_secs(1);
 
-/// If a seed of the hunt plays a scenario for races, so do those that follow in steps of this size.
+/// Other seeds follow in steps of this size, because the hunt's seeds for races do so too.
 const SEED_STEP: u64 = 5;
-const OTHER_SEEDS: u64 = 100;
+const SEED_COUNT: u64 = 100;
 
 struct Suspect {
     kind: GapKind,
@@ -130,7 +130,7 @@ impl Suspect {
         let attempt = self.runs;
         self.runs += 1;
         let is_used = self.witnesses.iter().any(|it| it.seed == seed);
-        let steps = if attempt % 2 == 1 || is_used { 1 + attempt / 2 % OTHER_SEEDS } else { 0 };
+        let steps = if attempt % 2 == 1 || is_used { 1 + attempt % SEED_COUNT } else { 0 };
         // Some races need a long pause, but others need a server that keeps working.
         let length = match attempt % 4 {
             0 => self.lengths.iter().copied().max().unwrap_or_default(),
@@ -148,7 +148,8 @@ impl Suspect {
 
     fn is_proven_by(&self, race: &Race) -> bool {
         let alike = self.witnesses.iter().filter(|it| it.has_lines_of(race));
-        alike.count() >= WITNESSES + self.refutations
+        let seeds = SortedSet::from_iter(alike.map(|it| it.seed));
+        seeds.iter().count() >= WITNESSES + self.refutations
     }
 }
 
@@ -157,21 +158,12 @@ impl Suspect {
 fn examine(trials: &mut Trials, run: &Trial, longest: Duration) -> Result<Testimony, Unproven> {
     let pauses = Vec::from_iter(run.choices.all_pauses());
     let up_to = |count: usize| run.keeping(|it| pauses.get(count).is_none_or(|next| it < *next));
-    // The run fails with the first `open.end` pauses, and passes with fewer than `open.start`.
-    let mut open = 0..pauses.len();
-    while !open.is_empty() {
-        let middle = open.start.midpoint(open.end);
-        if trials.fails(up_to(middle))? {
-            open.end = middle;
-        } else {
-            open.start = middle + 1;
-        }
-    }
+    let needed = first_where(pauses.len(), |count| trials.fails(up_to(count)))?;
     // A run that fails without any pause has another bug.
-    let Some(decisive) = open.end.checked_sub(1) else { return Ok(Testimony::Against) };
+    let Some(decisive) = needed.checked_sub(1) else { return Ok(Testimony::Against) };
     // A stall takes a minute to become a failure, but only the pause needs to be seen.
     let paused_at = run.choices.retain(|it| it <= pauses[decisive]).last_at().unwrap_or_default();
-    let beginning = Plan { time_limit: paused_at + longest + TIME_AFTER_PAUSE, ..up_to(open.end) };
+    let beginning = Plan { time_limit: paused_at + longest + TIME_AFTER_PAUSE, ..up_to(needed) };
     let Some(Observed { run: shortest, gaps }) = &trials.observe(beginning)? else {
         return Ok(Testimony::None);
     };

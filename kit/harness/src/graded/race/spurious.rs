@@ -8,7 +8,7 @@
 //! 3. Other seeds do not fail like this without spurious wake-ups.
 
 use super::proof::decides_variants;
-use super::trials::{Trial, Trials, Unproven};
+use super::trials::{Trial, Trials, Unproven, first_where};
 use super::{OTHER_SEEDS, lines};
 use crate::accesses::Access;
 use course::{ActionKind, SortedSet, ThreadAction};
@@ -28,16 +28,10 @@ pub(super) fn guilty_wait(
         return Ok(None);
     }
     // The earliest wake-up after which the failure needs no other.
-    let mut open = 0..suspects.len() - 1;
-    while !open.is_empty() {
-        let middle = open.start.midpoint(open.end);
-        if trials.fails(run.keeping(|_| true).with(up_to(suspects[middle])))? {
-            open.end = middle;
-        } else {
-            open.start = middle + 1;
-        }
-    }
-    let suspect = suspects[open.start];
+    let index = first_where(suspects.len() - 1, |index| {
+        trials.fails(run.keeping(|_| true).with(up_to(suspects[index])))
+    })?;
+    let suspect = suspects[index];
     let is_decisive = decides_variants(trials, |is_in_variant| {
         let plan = run.keeping(|it| it < accesses[suspect].position.choices || is_in_variant(it));
         [plan.clone().with(up_to(suspect)), plan.with(from(suspect))]

@@ -59,6 +59,24 @@ pub(super) struct Observed {
     pub(super) gaps: Vec<Gap>,
 }
 
+/// Bisects: returns a number up to `count` for which `holds` is true, but not for the one before.
+/// It is taken to be true for `count`.
+pub(super) fn first_where(
+    count: usize,
+    mut holds: impl FnMut(usize) -> Result<bool, Unproven>,
+) -> Result<usize, Unproven> {
+    let mut open = 0..count;
+    while !open.is_empty() {
+        let middle = open.start.midpoint(open.end);
+        if holds(middle)? {
+            open.end = middle;
+        } else {
+            open.start = middle + 1;
+        }
+    }
+    Ok(open.end)
+}
+
 impl Plan {
     pub(super) fn along(self, choices: Choices) -> Plan {
         Plan { follow: Some(Replay { choices, otherwise: OnDivergence::LeaveOut }), ..self }
@@ -113,7 +131,6 @@ impl Trials<'_> {
             return Ok(None);
         }
         let run = self.repeat(listed, gaps.iter().flat_map(Gap::accesses).collect())?;
-        let run = run.filter(|it| it.accesses.len() == listed.accesses.len());
         Ok(run.map(|run| Observed { run, gaps }))
     }
 
@@ -127,7 +144,7 @@ impl Trials<'_> {
         self.simulate(plan, Some(Accesses::default()))
     }
 
-    /// Repeats a run to list its accesses, of which the `wanted` ones get their callers. Returns
+    /// Repeats a run with listed accesses, so that the `wanted` ones get their callers. Returns
     /// `None` if the repetition differs.
     pub(super) fn repeat(
         &mut self,
@@ -136,7 +153,8 @@ impl Trials<'_> {
     ) -> Result<Option<Trial>, Unproven> {
         let again =
             self.simulate(run.keeping(|_| true), Some(Accesses::with_callers_of(wanted)))?;
-        Ok((again.hash == run.hash).then_some(again))
+        let is_same = again.hash == run.hash && again.accesses.len() == run.accesses.len();
+        Ok(is_same.then_some(again))
     }
 
     pub(super) fn fails(&mut self, plan: Plan) -> Result<bool, Unproven> {

@@ -10,7 +10,7 @@ use crate::report::failed_step;
 use crate::report::finding::{self, is_change, is_look_at};
 use crate::run::unit_tests::FailedStep;
 use crate::text::{is_backtrace_line, printable_up_to};
-use course::{CauseId, CauseKind, NoteId, Run, Statement};
+use course::{CauseId, CauseKind, NoteId, RaceSearch, Run, Statement};
 use explain::{Finding, Kind};
 
 /// The message of a failure gets at most this many characters. The details contain all of it.
@@ -39,7 +39,8 @@ pub fn diagnose(explanation: &Explanation, step: Option<&FailedStep>) -> Diagnos
     }
 
     let is_known = add_cause(&mut diagnosis, run, explanation);
-    if !is_known {
+    // Without debug lines, the pause has met all other conditions of a race.
+    if !is_known && !matches!(run.race, Some(RaceSearch::WithoutLines(_))) {
         add_evidence(&mut diagnosis, run, explanation);
     }
     race::add_pause(&mut diagnosis, run);

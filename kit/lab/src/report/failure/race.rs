@@ -42,10 +42,10 @@ pub fn add_pause(diagnosis: &mut Diagnosis, run: &Run) {
 
 fn missing_lines() -> String {
     say!(
-        "this may be a race, but the build has no debug lines, so the callers of 1 and 2 are \
-         unknown (docs/report-labels.md#a-race)",
-        "这可能是竞争，但这次构建没有调试行号，所以不知道 1 和 2 的调用者\
-         （docs/zh/report-labels.md）"
+        "this may be a race, but the build has no debug lines to show the callers of 1 and 2. \
+         Unset CARGO_PROFILE_DEV_DEBUG; on a Mac, use a path without parentheses",
+        "这可能是竞争，但这次构建没有调试行号，无法显示 1 和 2 的调用者。请取消 \
+         CARGO_PROFILE_DEV_DEBUG 的设置；在 Mac 上，请使用不带括号的路径"
     )
 }
 
@@ -80,8 +80,13 @@ fn add_race(diagnosis: &mut Diagnosis, race: &Race, run: &Run) {
             diagnosis.quote(&other.place, Reason::Cause, say!("meanwhile, {verb}", "其间{verb}"));
         }
         let action = describe(other);
-        let mut section =
-            Section::new(say!("between 1 and 2, {action}", "在 1 和 2 之间，{action}"));
+        let mut section = Section::new(match race.is_of_simpler_run {
+            true => say!(
+                "between 1 and 2 in a simpler run, {action}",
+                "在一次更简单的运行里，在 1 和 2 之间，{action}"
+            ),
+            false => say!("between 1 and 2, {action}", "在 1 和 2 之间，{action}"),
+        });
         if !after.changes.is_empty() {
             let changes = changes(after);
             section.add("", say!("then, at 2{changes}", "随后在 2{changes}"));
