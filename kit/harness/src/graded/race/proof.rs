@@ -39,6 +39,8 @@ pub(super) struct Proof<'p, 't> {
     pub(super) trials: &'p mut Trials<'t>,
     /// The causes of the given failure, and of those that took its place.
     pub(super) causes: &'p mut SortedSet<String>,
+    /// No further gap is tried once only this much work is left.
+    pub(super) reserved: u64,
 }
 
 /// Whether a suspect decides between failing and passing, whatever the threads do later. `plans`
@@ -121,6 +123,9 @@ impl Proof<'_, '_> {
                 return Ok(Round::Proven(Box::new(Proven { needs_other_gaps, ..proven })));
             }
             tried += 1;
+            if self.trials.points_left <= self.reserved {
+                return Ok(Round::Nothing);
+            }
             if tried == MAX_GAPS_PER_ROUND {
                 break;
             }

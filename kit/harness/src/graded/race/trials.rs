@@ -17,9 +17,6 @@ use std::sync::Arc;
 /// A trial goes on for this long after the time of the failure, which may only have moved.
 const EXTRA_TIME: Duration = Duration::from_secs(3);
 
-/// One attempt may use the remaining work, divided by this number.
-const SHARES: u64 = 4;
-
 /// The work of setting up a run.
 const POINTS_PER_RUN: u64 = 1_000;
 
@@ -112,12 +109,12 @@ impl Trials<'_> {
         }
     }
 
-    /// Lets `search` use only a share of the remaining work. Returns `None` if it needs more.
-    pub(super) fn with_share<T>(
+    /// Lets `search` use only a quarter of the remaining work. Returns `None` if it needs more.
+    pub(super) fn with_quarter<T>(
         &mut self,
         search: impl FnOnce(&mut Self) -> Result<Option<T>, Unproven>,
     ) -> Option<T> {
-        let reserved = self.points_left - self.points_left / SHARES;
+        let reserved = self.points_left / 4 * 3;
         self.points_left -= reserved;
         let found = search(self);
         self.points_left += reserved;
