@@ -194,7 +194,7 @@ impl<'r> Duties<'r> {
             let is_news = state.match_of(peer).is_none_or(|matched| matched < previous)
                 && reply.fact.term() == state.term;
             return self
-                .count(next, is_news && index > previous, handling)
+                .count(next, is_news && index > previous, handling, truth)
                 .map(|first| fault.in_step(first));
         };
         // A heartbeat need not move matchIndex, and a piece of a snapshot must not.
@@ -205,10 +205,14 @@ impl<'r> Duties<'r> {
         };
         let is_behind =
             |index: Option<u64>, wanted| is_news && index.is_some_and(|index| index < wanted);
-        let next_stays =
-            self.count(next, is_behind(state.next_of(peer), last.saturating_add(1)), handling);
-        let match_stays =
-            is_news.then(|| self.count(matched, is_behind(state.match_of(peer), last), handling));
+        let next_stays = self.count(
+            next,
+            is_behind(state.next_of(peer), last.saturating_add(1)),
+            handling,
+            truth,
+        );
+        let is_match_behind = is_behind(state.match_of(peer), last);
+        let match_stays = is_news.then(|| self.count(matched, is_match_behind, handling, truth));
         let (first, id, variable) = match (match_stays.flatten(), next_stays) {
             (Some(first), _) => (first, "match-stays", matched),
             (None, Some(first)) => (first, "next-stays-behind", next),
@@ -223,10 +227,14 @@ impl<'r> Duties<'r> {
         variable: Variable,
         is_useless: bool,
         handling: Handling<'r>,
+        truth: &Truth,
     ) -> Option<Change<'r>> {
         let Handling { change, reply, last_call } = handling;
         let has_moved = change.before.changes(change.after).contains(&variable);
-        if !is_useless || has_moved {
+        // A peer whose saving thread is paused may answer the same for as long as the pause lasts.
+        let since = self.useless_replies.get(&variable).map(|useless| useless.first.step.at);
+        let was_stalled = since.is_some_and(|since| truth.was_stalled(since, change.step.at));
+        if !is_useless || has_moved || was_stalled {
             self.useless_replies.remove(&variable);
             return None;
         }
