@@ -30,7 +30,7 @@ const WRONG_RULE: Bug = Bug {
 const NOTHING_APPLIED: Bug =
     Bug { file: "raft/src/event_loop.rs", old: "self.fetch_for_service();", new: "" };
 
-/// The race of the lesson on threads: `start` checks its role in one event, and appends in the next.
+/// The lesson's race: `start` checks its role in one event, and appends in the next.
 const RACE: [Bug; 2] = [
     Bug {
         file: "raft/src/raft.rs",
@@ -40,7 +40,8 @@ const RACE: [Bug; 2] = [
     Bug {
         file: "raft/src/event_loop.rs",
         old: "state.propose(command)",
-        new: "Some((state.log.append(crate::log::Entry { term: state.term, command }), state.term))",
+        new: "{ let entry = crate::log::Entry { term: state.term, command };\n\
+              Some((state.log.append(entry), state.term)) }",
     },
 ];
 

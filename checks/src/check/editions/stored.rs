@@ -37,7 +37,7 @@ pub fn compare_with_release(check: &CheckRun) -> Result<(), Problem> {
 
     // No controller dies with seed 0.
     passes(&["sim", "TEST=hunt_5b", "SEEDS=150", "OPTIMIZED=1"], "PASS")?;
-    passes(&["replay", "TEST=hunt_5b", "SEED=8", "OPTIMIZED=1"], "")?;
+    passes(&["replay", "TEST=hunt_5b", "SEED=5", "OPTIMIZED=1"], "")?;
     passes(&["log"], "dies")?;
 
     passes(&["merge", &path("FILES", "stress.json")], "PASS")?;

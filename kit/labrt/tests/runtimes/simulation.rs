@@ -7,6 +7,7 @@ mod cross_world;
 mod destructors;
 mod determinism;
 mod ends;
+mod gaps;
 mod hostile;
 mod internal;
 mod lateness;

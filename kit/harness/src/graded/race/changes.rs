@@ -5,7 +5,8 @@ use course::{ActionKind, VariableChange};
 use trace::Entries as _;
 use trace::states::{State, Variable};
 
-/// Returns the states before and after a change, or the critical section that begins at this access.
+/// Returns the states before and after a change, or around the critical section that begins at
+/// this access.
 fn states(accesses: &[Access], index: usize) -> Option<(&State, &State)> {
     let lock = &accesses[index];
     if lock.kind != ActionKind::Lock {

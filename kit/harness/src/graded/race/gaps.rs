@@ -42,8 +42,8 @@ pub(super) struct Gap {
 }
 
 impl Gap {
-    /// Pauses that come before the first of the two operations instead. They end about when this one
-    /// does, or right after another thread's access.
+    /// Pauses that come before the first of the two operations instead. They end about when this
+    /// one does, or right after another thread's access.
     pub(super) fn earlier_pauses(&self, accesses: &[Access]) -> Vec<ExtraPause> {
         let Some(index) = self.first else { return Vec::new() };
         let first = &accesses[index];

@@ -5,10 +5,9 @@ use std::sync::Arc;
 
 use labrt::channel::unbounded;
 use labrt::sim::{Backend, LateKind, LatenessSettings, Schedule, Stall};
-use labrt::sim::{call_into_server, pause_in_gaps, point_before_save};
 use labrt::sim::{end_stalls, hold_timers, release_late_threads, release_timers, stall_server};
 use labrt::sync::atomic::{AtomicBool, Ordering};
-use labrt::sync::{Condvar, Mutex, RwLock};
+use labrt::sync::{Condvar, Mutex};
 use labrt::thread;
 use labrt::time::Duration;
 use labrt::world::{self, FailureKind};
@@ -19,11 +18,11 @@ use crate::schedules::{BACKENDS, LATE_KINDS, late_world, scheduled};
 const COROUTINES: Backend = Backend::Coroutines;
 const SEEDS: u64 = 200;
 
-fn moderate(kind: LateKind) -> LatenessSettings {
+pub(super) fn moderate(kind: LateKind) -> LatenessSettings {
     LatenessSettings { kind: Some(kind), severe: false }
 }
 
-fn of_server<T: Send + 'static>(
+pub(super) fn of_server<T: Send + 'static>(
     body: impl FnOnce() -> T + Send + 'static,
 ) -> thread::JoinHandle<T> {
     thread::Builder::new().server("S0").spawn(body).unwrap()
@@ -142,53 +141,6 @@ fn a_stall_delays_only_its_server_and_ends_on_time() {
     for seed in 0..20 {
         late_world(seed, COROUTINES, moderate(LateKind::Relock), body).result.unwrap();
     }
-}
-
-/// Returns how long each kind of gap has lasted at most, in a thread that passes it many times.
-fn longest_gaps() -> [Duration; 5] {
-    let one = Mutex::new(());
-    let other = RwLock::new(());
-    let flag = AtomicBool::new(false);
-    let (sender, _receiver) = unbounded();
-    let seconds: [&dyn Fn(); 5] = [
-        &|| drop(other.read()),
-        &|| sender.send(()).unwrap(),
-        &|| _ = Condvar::new().notify_all(),
-        &|| flag.store(true, Ordering::SeqCst),
-        &point_before_save,
-    ];
-    seconds.map(|second| {
-        let length = |_| {
-            thread::sleep(Duration::from_millis(1));
-            drop(one.lock());
-            let before = now();
-            second();
-            now() - before
-        };
-        (0..20).map(length).max().unwrap()
-    })
-}
-
-#[test]
-fn every_kind_of_gap_pauses_but_only_in_servers_and_while_the_test_asks_for_it() {
-    const LONGEST: Duration = Duration::from_millis(100);
-    const NONE: [Duration; 5] = [Duration::ZERO; 5];
-    let body = || {
-        assert_eq!(of_server(longest_gaps).join().unwrap(), NONE);
-        pause_in_gaps(LONGEST, Duration::from_secs(100));
-        assert_eq!(longest_gaps(), NONE, "the test's own thread has paused");
-        let paused = [of_server(longest_gaps).join().unwrap(), call_into_server(longest_gaps)];
-        pause_in_gaps(Duration::ZERO, Duration::ZERO);
-        assert_eq!(of_server(longest_gaps).join().unwrap(), NONE);
-        paused
-    };
-    let run = |seed, kind| late_world(seed, COROUTINES, moderate(kind), body).result.unwrap();
-    let runs = Vec::from_iter((0..20).map(|seed| run(seed, LateKind::Relock)));
-    for (thread, gap) in (0..2).flat_map(|thread| (0..5).map(move |gap| (thread, gap))) {
-        let longest = runs.iter().map(|run| run[thread][gap]).max().unwrap();
-        assert!((LONGEST / 10..=LONGEST).contains(&longest), "{thread} {gap}: {longest:?}");
-    }
-    assert_eq!(run(0, LateKind::Off), [NONE; 2]);
 }
 
 #[test]
