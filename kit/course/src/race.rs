@@ -41,6 +41,9 @@ pub struct Race {
     /// run has a pause between the same lines.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_of_simpler_run: bool,
+    /// That pause of the seed's own run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub in_own_run: Option<Box<Race>>,
     /// What the thread did before its pause.
     pub before: ThreadAction,
     /// What other threads did during the pause, the most important first.

@@ -92,6 +92,7 @@ impl Shown {
                 thread: String::from("thread"),
                 places: vec![String::from("src/lib.rs:1")],
                 handles: if words.contains(&"keeps") { None } else { self.message.take() },
+                serves: None,
                 is_mixed: words.contains(&"mixed"),
                 state: (state != before).then_some(state),
             }));

@@ -129,6 +129,9 @@ pub struct Step {
     /// The event in which the request or the reply that it handles has arrived.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub handles: Option<u64>,
+    /// The number of the client's call, if the thread is the handler of one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub serves: Option<u64>,
     /// Whether it is only a part of a step, or has the changes of several threads or messages.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_mixed: bool,

@@ -73,10 +73,12 @@ pub(super) fn prove(
         match examine(trials, &run, pauses.longest)? {
             Testimony::For(proven) => {
                 suspect.witnesses.push(proven.race.clone());
-                if suspect.is_proven_by(&proven.race) && original.race_like(&proven.race).is_some()
+                if suspect.is_proven_by(&proven.race)
+                    && let Some(like) = original.race_like(&proven.race)
                 {
                     let seed = original.run.seed();
-                    let race = Race { seed, is_of_simpler_run: true, ..proven.race };
+                    let in_own_run = Some(Box::new(like));
+                    let race = Race { seed, is_of_simpler_run: true, in_own_run, ..proven.race };
                     return Ok(Proven { race, ..*proven });
                 }
             }
