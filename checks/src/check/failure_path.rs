@@ -53,7 +53,7 @@ const PATH: &[Row] = &[
     Fails("sim TEST=short SEEDS=2", &["make replay TEST=short SEED="]),
     Fails("replay TEST=short", &[SAME_RUN]),
     Passes("picture TEST=short", &["picture.html"]),
-    FileHas(PICTURE, &[BROKEN_RULE, "[\"wrong\","]),
+    FileHas(PICTURE, &[BROKEN_RULE, r#""cause":"wrong_step""#]),
     // A picture is of the current code and scenario, or says that it is not.
     Edit(SOURCE, BUG, CORRECT),
     Passes("picture TEST=short", &["picture.html"]),

@@ -117,7 +117,12 @@ fn show_the_race(tree: &LearnerTree) -> Result<(), Problem> {
     println!("{report}");
     let facts = ["two lines of `start`", "1. sent on a channel", "2. sent on a", "-> follower"];
     let is_shown = facts.iter().all(|fact| report.contains(fact));
-    require(is_shown, "the report shows the two events, and the change between them", &report)
+    require(is_shown, "the report shows the two events, and the change between them", &report)?;
+    let page = tree.work_tree.make_output(&["picture", "LC_ALL=C"])?.stdout;
+    let page = tree.work_tree.tree.join(String::from_utf8_lossy(&page).trim());
+    let page = std::fs::read_to_string(page).unwrap_or_default();
+    let is_drawn = page.contains("1. start sent on a channel, and paused for");
+    require(is_drawn, "the picture has the pause in its timeline", &report)
 }
 
 /// The words of the failing step name functions that this solution lacks.

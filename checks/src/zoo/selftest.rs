@@ -157,7 +157,7 @@ fn check_films(work_tree: &WorkTree, test: &str, stage: &Stage) -> Result<String
         let path = String::from_utf8_lossy(&drawn.stdout).trim().to_owned();
         let page = fs::read_to_string(work_tree.tree.join(path))
             .map_err(|_| format!("no picture: {}", String::from_utf8_lossy(&drawn.stderr)))?;
-        harms += usize::from(!is_early || page.contains(r#""harm":{"#));
+        harms += usize::from(!is_early || !page.contains(r#""broken":null"#));
     }
     let count =
         format!("{harms} of {} pictures show what a violation leads to", stage.failures.len());

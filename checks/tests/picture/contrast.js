@@ -21,7 +21,7 @@
   const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
   while (texts.nextNode()) {
     const { data, parentElement: owner } = texts.currentNode;
-    if (!data.trim() || !owner.checkVisibility()) continue;
+    if (!data.trim() || !owner.checkVisibility({ opacityProperty: true })) continue;
     const styles = [];
     for (let it = owner; it; it = it.parentElement) styles.unshift(getComputedStyle(it));
     const below = styles.map((style) => style.backgroundColor);

@@ -11,12 +11,12 @@
     painted += letters(text);
     if (x + context.measureText(text).width > chart.width) problems.add(text);
   };
-  const boxes = "#panel, #event, #caption, #service, #service td, .heads";
+  const boxes = "#panel, #event, #caption, #service > *, #service td, .heads";
   for (let row = 0; row < subject.count - 1; row += Math.ceil(subject.count / 100)) {
     painted = "";
     view.go(row);
     chart.paint();
-    if (!painted.includes(letters(subject.text(row)))) problems.add(subject.text(row));
+    if (!painted.includes(letters(subject.label(row)))) problems.add(subject.label(row));
     for (const box of document.querySelectorAll(boxes)) {
       const isTooHigh = box.id !== "panel" && box.scrollHeight > box.clientHeight + 1;
       if (isTooHigh || box.scrollWidth > box.clientWidth + 1) problems.add(box.id || box.innerText);

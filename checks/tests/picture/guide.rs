@@ -3,21 +3,22 @@
 //! `rejoin_2b` of a Raft with `staff/zoo/bugs/conflicts-kept.patch`, next to the same seed without
 //! that bug.
 
-use super::{of, pictures, shown};
+use super::{done, lab, of, pictures, shown};
 use crate::browser::{Browser, LAPTOP, Screen};
+use crate::diagnosis::assert_calm;
 use crate::history::stale_read;
 use crate::sharded::stuck;
-use std::env;
+use std::{env, fs};
 use viewer::Picture;
 
-const SCREEN: Screen = Screen { width: 1180, height: 660, is_dark: false, is_phone: false };
+const SCREEN: Screen = Screen { width: 1280, height: 660, is_dark: false, is_phone: false };
 
 fn keep(browser: &mut Browser, name: &str, selector: &str) {
     let name = format!("{name}.webp");
     browser.screenshot(selector, &pictures().join(&name));
     if env::var_os("GUIDE").is_some() {
         let docs = course::root().join("docs/pictures");
-        std::fs::copy(pictures().join(&name), docs.join(&name)).expect("cannot write to docs/");
+        fs::copy(pictures().join(&name), docs.join(&name)).expect("cannot write to docs/");
     }
 }
 
@@ -36,7 +37,6 @@ fn the_guide_says_what_there_is_to_see() {
     let Some(mut browser) = shown("guide", &picture, SCREEN) else { return };
     let title = browser.text("document.querySelector('h1').textContent");
     assert!(title.contains("at index 2 S1 applied 103, and S2 102"), "{title}");
-    keep(&mut browser, "opening", "body");
 
     let line = "document.querySelector('#event .text').textContent";
     browser.press("ArrowUp");
@@ -53,6 +53,32 @@ fn the_guide_says_what_there_is_to_see() {
     browser.click_on("#views button:nth-child(2)");
     keep(&mut browser, "beside", "body");
     assert_eq!(browser.problems, [] as [String; 0]);
+}
+
+/// The files are those of the first experiment in docs/locking-and-threads.md.
+#[test]
+fn a_race_for_the_guide() {
+    let Some(mut browser) = Browser::start("guide-race") else { return };
+    let folder = pictures().join("paused-start");
+    fs::create_dir_all(&folder).expect("cannot write to target/");
+    let stored = course::root().join("checks/tests/picture/paused_start");
+    for file in fs::read_dir(stored).expect("the run is stored").flatten() {
+        fs::copy(file.path(), folder.join(file.file_name())).expect("cannot write to target/");
+    }
+    browser.open(&lab(&["picture", &folder.to_string_lossy()]), LAPTOP);
+    let title = browser.text("document.querySelector('h1').textContent");
+    assert_eq!(title, "race: request_vote ran between two lines of start");
+    let lanes = "page.view.subject.causeRows.map((row) => page.view.subject.lane(row))
+        .map((lane) => page.view.subject.laneName(lane)).join()";
+    assert_eq!(browser.text(lanes), "A (S1),A (S1),A (S1)");
+    let text = browser.text("document.body.innerText");
+    assert!(text.contains("if !self.state().1 {") && !text.contains("reply_fact"), "{text}");
+    assert_calm(&mut browser);
+    // The warning is about the copy, whose code is not in this tree.
+    browser.value("page.byId('warning').remove()");
+    browser.frame();
+    keep(&mut browser, "race", "body");
+    done("guide-race", browser);
 }
 
 /// For docs/5a-members.md: a run of a Raft with `staff/zoo/bugs/changes-before-own-entry.patch`, in

@@ -50,6 +50,12 @@ fn the_first_operation_without_a_place_is_where_it_opens() {
     assert!(text.contains("The first operation that does not fit into any order."), "{text}");
     let order = browser.text("page.view.subject.order.map((it) => it.operation.says).join('|')");
     assert_eq!(order, "put 7 \"x\"|get 7 -> \"x\"");
+    let in_bars = browser.text(
+        "(() => { const { chart } = page.view; const texts = [];
+        chart.context.fillText = (text, x) => x < chart.textX && texts.push(text);
+        chart.paint(); delete chart.context.fillText; chart.paint(); return texts.join('|'); })()",
+    );
+    assert!(in_bars.contains("put 7 \"x\"") && in_bars.contains("get 7 -> \"\""), "{in_bars}");
     done("history", browser);
 }
 

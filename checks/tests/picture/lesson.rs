@@ -1,23 +1,30 @@
-//! The picture of an experiment: what it shows first, what it folds, and its button for the harm.
+//! The picture of an experiment: what it shows first, what it leaves out, and its line for the harm.
 
 use super::{done, played, shown};
 use crate::browser::{Browser, LAPTOP, PHONE};
+use crate::diagnosis::line;
 use crate::ring::all;
 use crate::sample::told;
 use std::time::Duration;
 use trace::file::AnnotatedTrace;
 use trace::{About, EventKind};
-use viewer::{Commentary, Harm, Lesson, Picture};
+use viewer::diagnosis::{Diagnosis, Moment};
+use viewer::{Commentary, Picture};
 
 const OPENING: &str = "S0 S1 S2 connected\n-- action 1: start 3 servers; A is S0, B is S1, C is S2";
 
 fn experiment(trace: AnnotatedTrace) -> Picture {
+    let diagnosis = Diagnosis {
+        headline: "S2 broke a rule".into(),
+        evidence: vec![line("the rule", Moment::Failure)],
+        remarks: vec![line("S2 did harm", Moment::Harm)],
+        ..Diagnosis::default()
+    };
     let commentary = Commentary {
-        what: Some("panicked at raft/src/invariants.rs:54".into()),
-        report: vec![("look at".into(), "raft/src/log.rs:137".into(), None)],
+        diagnosis: Some(diagnosis),
         comments: vec!["The rule".into()],
-        harm: Some(Harm { what: "a harm".into(), rule_broken_at: Duration::from_millis(10) }),
-        lesson: Some(Lesson { outcome: "S2 did harm".into(), ..Lesson::default() }),
+        rule_broken_at: Some(Duration::from_millis(10)),
+        is_lesson: true,
         ..Commentary::default()
     };
     Picture { trace: Some(trace), commentary, ..Picture::default() }
@@ -54,21 +61,16 @@ fn is_cursor_in_view(browser: &mut Browser) -> bool {
     (0.0..browser.number("page.view.chart.height")).contains(&y)
 }
 
-fn visible_text(browser: &mut Browser) -> String {
-    browser.text("document.body.innerText")
-}
-
 #[test]
-fn opens_with_the_harm_and_the_damaged_entry_and_folds_the_rest() {
+fn opens_at_the_harm_with_the_damaged_entry_and_both_names() {
     let Some(mut browser) = shown("lesson", &replaced_entry(), LAPTOP) else { return };
-    assert_eq!(all(&mut browser, "h1", "it.textContent"), ["C did harm"]);
+    assert_eq!(all(&mut browser, ".harm", "it.textContent"), ["C (S2) did harm"]);
+    assert_eq!(all(&mut browser, ".state tbody th", "it.textContent")[0], "A (S0)");
     assert_eq!(all(&mut browser, ".damaged", "it.textContent"), ["1", "2", "2"]);
-    assert!(browser.number("page.byId('state').getBoundingClientRect().top") < 250.0);
+    assert!(browser.number("page.byId('state').getBoundingClientRect().top") < 300.0);
     assert!(is_cursor_in_view(&mut browser));
-    assert!(!visible_text(&mut browser).contains("raft/src"));
-    browser.click_on("summary");
-    assert_eq!(visible_text(&mut browser).matches("raft/src").count(), 2);
 
+    browser.click_on("#more");
     browser.click_on("#rewind");
     assert_eq!(all(&mut browser, ".damaged", "it").len(), 0);
     assert_eq!(browser.number("page.view.chart.rowHeight(0)"), 0.0);
@@ -89,15 +91,16 @@ fn two_leaders_of_a_term_are_marked_also_on_a_phone() {
 #[test]
 fn the_timeline_follows_each_jump_although_its_rows_are_moving() {
     let mut own_scenario = replaced_entry();
-    own_scenario.commentary.lesson = None;
-    for (picture, harm, violation) in [(replaced_entry(), 1, 2), (own_scenario, 2, 1)] {
+    own_scenario.commentary.is_lesson = false;
+    for picture in [replaced_entry(), own_scenario] {
         let Some(mut browser) = shown("jumps", &picture, LAPTOP) else { return };
         browser.allow_motion();
         browser.press("Home");
-        for button in [harm, violation] {
-            browser.click_on(&format!("#moments button:nth-child({button})"));
-            assert!(is_cursor_in_view(&mut browser), "button {button}");
-            assert_eq!(visible_text(&mut browser).contains("The harm"), button == harm);
+        for selector in [".harm", ".line"] {
+            browser.click_on(selector);
+            assert!(is_cursor_in_view(&mut browser), "{selector}");
+            let label = browser.text("page.view.subject.label(page.view.chart.cursor)");
+            assert_eq!(label == "the harm", selector == ".harm");
         }
         browser.press("x");
         assert!(is_cursor_in_view(&mut browser));
@@ -124,7 +127,7 @@ fn a_wrong_read_is_described_with_short_values() {
     let harm = r#"Client 2's get of key "0" returned "aa" but the value was "a""#;
     assert_eq!(picture.wrong_read().as_deref(), Some(harm));
     let Some(mut browser) = shown("wrong-read", &picture, LAPTOP) else { return };
-    let values = all(&mut browser, ".values :is(.bad, .about)", "it.textContent");
+    let values = all(&mut browser, ".values :is(.wrong, .about)", "it.textContent");
     assert_eq!(values, [r#""aa""#, r#"before: "a""#]);
     done("wrong-read", browser);
 }
@@ -134,7 +137,7 @@ fn a_lesson_on_shards_shows_no_start_up_letters_long_ids_or_guesses() {
     let Some((_, mut browser)) = played("plain", "lesson-shard-old-owner") else { return };
     let confusing = r"[...page.view.chart.shown.keys()]
         .filter((row) => page.view.chart.rowHeight(row) > 10 || page.view.subject.kind(row) === 'r')
-        .map((row) => page.view.subject.text(row))
+        .map((row) => page.view.subject.label(row))
         .filter((text) => /a client reaches|C is |\d{12}|\(guess\)/.test(text)).join()";
     assert_eq!(browser.text(confusing), "");
     done("plain", browser);

@@ -5,6 +5,7 @@
 
 mod browser;
 mod contrast;
+mod diagnosis;
 mod guide;
 mod history;
 mod lesson;
@@ -47,18 +48,20 @@ fn played(name: &str, test: &str) -> Option<(AnnotatedTrace, Browser)> {
     // A replay replaces the folder of an earlier run.
     static RUNNER: Mutex<()> = Mutex::new(());
     let _alone = RUNNER.lock();
-    let mut page = String::new();
-    for command in ["replay", "picture"] {
-        let mut lab = course::cargo();
-        course::Make::clear(lab.args(["lab", command, test, "--seed=0"]));
-        let output = lab.current_dir(course::root()).output().expect("Cargo starts");
-        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-        page = String::from_utf8_lossy(&output.stdout).trim().to_owned();
-    }
-    let page = course::root().join(page);
+    lab(&["replay", test, "--seed=0"]);
+    let page = lab(&["picture", test, "--seed=0"]);
     browser.open(&page, LAPTOP);
     let trace = trace::file::read_annotated(&page.with_file_name(trace::file::NAME));
     Some((trace.expect("the run has events"), browser))
+}
+
+/// Runs a command of the runner, and returns the path that it prints.
+fn lab(arguments: &[&str]) -> PathBuf {
+    let mut lab = course::cargo();
+    course::Make::clear(lab.arg("lab").args(arguments));
+    let output = lab.current_dir(course::root()).output().expect("Cargo starts");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    course::root().join(String::from_utf8_lossy(&output.stdout).trim())
 }
 
 fn of(trace: Trace) -> Picture {
@@ -70,6 +73,9 @@ fn of(trace: Trace) -> Picture {
 fn done(name: &str, mut browser: Browser) {
     browser.screenshot("html", &pictures().join(format!("{name}.png")));
     assert_eq!(browser.problems, [] as [String; 0]);
+    if browser.number("innerWidth") == f64::from(LAPTOP.width) {
+        assert_eq!(browser.value(include_str!("legible.js")), serde_json::json!([]));
+    }
     contrast::check(&mut browser);
 }
 
@@ -95,6 +101,7 @@ fn opens_at_the_failure_with_what_led_to_it() {
     assert!(lit.contains("S1 → S0 vote granted, t2"), "{lit}");
     assert!(lit.contains("S1 → S2 vote granted, t2"), "the first vote, too: {lit}");
     assert!(!lit.contains("AppendEntries"), "{lit}");
+    diagnosis::assert_calm(&mut browser);
     done("failure", browser);
 }
 
@@ -122,6 +129,7 @@ fn filters_hide_kinds_servers_and_times_and_a_click_chooses() {
     browser.press("Escape");
     let count = "page.view.chart.shown.reduce((sum, it) => sum + it, 0)";
     let all = browser.number(count);
+    browser.click_on("#more");
     browser.click_on("[data-kinds=v]");
     assert_eq!(browser.number(count), all - 12.0, "three calls with four events each");
     browser.click_on("[data-kinds=v]");

@@ -7,14 +7,20 @@ use super::played;
 use std::{env, fs};
 
 const MAX_BYTES: usize = 1_000_000;
-const FRAME_MILLISECONDS: u32 = 140;
-const SPEED: f64 = 1.5;
-const SECONDS_OF_LAST_STEP: f64 = 8.0;
-const QUALITY: u8 = 45;
+const QUALITY: u8 = 60;
+const FRAME_MILLISECONDS: u32 = 80;
 
-/// A frame can begin only at even coordinates.
-const STYLE: &str = "#stage { position: fixed; inset: 0; width: 428px; height: 470px; z-index: 9;
-    padding: 8px; background: var(--panel); } #panel #caption { height: 48px; }";
+/// The film begins in this action, when a majority has the entry that is going to be replaced.
+const FIRST_ACTION: usize = 11;
+
+/// A reader needs this long for the first frame, and again for the last.
+const STILL_MILLISECONDS: u32 = 2400;
+const MOVING_FRAMES: u32 = 66;
+
+/// A frame can begin only at even coordinates. The ring stays in its place while the table changes.
+const STYLE: &str = "#stage { position: fixed; inset: 0; width: 520px; height: 500px; z-index: 9;
+    padding: 8px; background: var(--panel); } #panel #caption { height: 48px; }
+    #ring { position: absolute; left: 40px; top: 260px; margin: 0; }";
 
 fn chunk(name: &[u8; 4], contents: &[u8]) -> Vec<u8> {
     let padding = vec![0; contents.len() % 2];
@@ -52,13 +58,16 @@ fn film() -> Vec<u8> {
     let (_, mut browser) = played("moving", "paper-figure-8").expect("a browser is installed");
     browser.allow_motion();
     browser.value(&format!("document.head.append(element('style', '', {STYLE:?}))"));
-    let last_step = "page.player.film.positions[page.view.subject.data.film.scenes.at(-2)[0]]";
-    let length = browser.number(last_step) + SECONDS_OF_LAST_STEP;
-    let step = SPEED * f64::from(FRAME_MILLISECONDS) / 1000.0;
+    // The action ends just before the next one begins.
+    let scenes = "page.view.subject.data.film.scenes";
+    let start_of = |scene: &str| format!("page.player.film.positions[{scenes}.at({scene})[0]]");
+    let start = browser.number(&start_of(&FIRST_ACTION.to_string())) - 0.01;
+    let end = browser.number(&start_of("-1")) - 0.01;
+    let step = (end - start) / f64::from(MOVING_FRAMES + 1);
     let mut chunks = b"WEBP".to_vec();
     let mut words = String::new();
-    for frame in 0..(length / step) as u32 {
-        browser.value(&format!("page.player.seek({})", f64::from(frame) * step));
+    for frame in 0..=MOVING_FRAMES + 1 {
+        browser.value(&format!("page.player.seek({})", start + f64::from(frame) * step));
         // Most frames change only the ring.
         let now = browser.text("page.byId('caption').innerHTML + page.byId('state').innerHTML");
         let selector = if now == words { "#ring" } else { "#stage" };
@@ -73,7 +82,9 @@ fn film() -> Vec<u8> {
             // The picture has no background of its own, and repeats forever.
             chunks.extend(chunk(b"ANIM", &[0; 6]));
         }
-        let head = three_bytes_each(&[x / 2, y / 2, width - 1, height - 1, FRAME_MILLISECONDS]);
+        let moves = (1..=MOVING_FRAMES).contains(&frame);
+        let milliseconds = if moves { FRAME_MILLISECONDS } else { STILL_MILLISECONDS };
+        let head = three_bytes_each(&[x / 2, y / 2, width - 1, height - 1, milliseconds]);
         let still = browser.capture(selector, "webp", QUALITY);
         let flags = [0];
         chunks.extend(chunk(b"ANMF", &[&head, &flags[..], pixels(&still)].concat()));

@@ -2,13 +2,15 @@
 
 use super::{done, of, played, shown};
 use crate::browser::{Browser, LAPTOP};
+use crate::diagnosis::line;
 use crate::sample::two_votes;
 use std::collections::BTreeMap;
 use std::time::Duration;
 use trace::file::AnnotatedTrace;
 use trace::states::{Record, State};
 use trace::{Event, EventKind, Role};
-use viewer::{Commentary, Harm, Picture};
+use viewer::diagnosis::{Diagnosis, Moment};
+use viewer::{Commentary, Picture};
 
 pub fn all(browser: &mut Browser, selector: &str, property: &str) -> Vec<String> {
     let script =
@@ -109,12 +111,12 @@ fn the_ring_agrees_with_the_events_whenever_a_request_is_sent() {
 fn a_scenario_opens_at_its_start_and_plays_with_its_captions() {
     let Some((_, mut browser)) = played("film", "paper-figure-8") else { return };
     assert_eq!(browser.text("document.title"), "paper-figure-8, seed 0");
-    let top = all(&mut browser, "h1, .rule", "it.textContent");
+    let top = all(&mut browser, "h1, .line", "it.textContent");
     assert!(top[0].contains("Either the rule is still in your code, or"), "{top:?}");
     assert!(top[1].starts_with("Figure 8 and"), "{top:?}");
     assert!(all(&mut browser, "#event .text", "it.textContent")[0].starts_with("action 1: "));
     assert_eq!(browser.number("page.player.playing"), 0.0);
-    assert_eq!(all(&mut browser, "[data-lane='2']", "it.textContent"), ["A"]);
+    assert_eq!(all(&mut browser, "[data-lane='2']", "it.textContent"), ["A (S0)"]);
     for key in ["]", "]", "]", "]", " "] {
         browser.press(key);
     }
@@ -122,6 +124,7 @@ fn a_scenario_opens_at_its_start_and_plays_with_its_captions() {
         browser.frame();
     }
     assert_eq!(browser.text("page.byId('caption').textContent"), "after the last action: settle");
+    browser.click_on("#more");
     browser.click_on("#rewind");
     browser.click_on("#forward");
     assert_eq!(all(&mut browser, "#event .text", "it.textContent"), ["action 2: elect A"]);
@@ -137,17 +140,22 @@ fn a_film_stops_at_the_broken_rule_and_then_plays_on_to_the_harm() {
     let what = EventKind::Violated { text: "two leaders".into(), evidence: vec![], index: None };
     let at = broken.at + Duration::from_millis(100);
     trace.events.push(Event { number: broken.number + 1, at, thread: None, what });
-    let harm = Some(Harm { what: "two leaders".into(), rule_broken_at: broken.at });
-    let commentary = Commentary { harm, what: Some("the verdict".into()), ..Commentary::default() };
+    let diagnosis = Diagnosis {
+        headline: "the verdict".into(),
+        evidence: vec![line("the rule", Moment::Failure)],
+        remarks: vec![line("two leaders", Moment::Harm)],
+        ..Diagnosis::default()
+    };
+    let commentary = Commentary {
+        diagnosis: Some(diagnosis),
+        rule_broken_at: Some(broken.at),
+        ..Commentary::default()
+    };
     let Some(mut browser) = shown("harm", &Picture { commentary, ..of(trace) }, LAPTOP) else {
         return;
     };
-    assert_eq!(
-        all(&mut browser, "h1, #moments b", "it.textContent"),
-        ["the verdict", "two leaders"]
-    );
-    assert_eq!(browser.number("page.view.chart.cursor"), 0.0);
     let event = "page.view.subject.numbers[page.view.chart.cursor]";
+    assert_eq!(browser.number(event), (broken.number + 1) as f64);
     ["]", "]", "]", "]"].into_iter().for_each(|key| browser.press(key));
     for stop in [broken.number, broken.number + 1] {
         browser.press(" ");
@@ -156,7 +164,7 @@ fn a_film_stops_at_the_broken_rule_and_then_plays_on_to_the_harm() {
         }
         assert_eq!(browser.number(event), stop as f64);
     }
-    browser.click_on("#moments button");
+    browser.click_on(".line");
     assert_eq!(browser.number(event), broken.number as f64);
     done("harm", browser);
 }
@@ -186,17 +194,4 @@ fn without_a_view_or_the_first_events_the_ring_shows_only_what_is_known() {
     browser.press("Home");
     assert_eq!(all(&mut browser, "[data-server='2'] .role", "it.textContent"), ["unknown"]);
     done("unknown", browser);
-}
-
-#[test]
-fn the_rows_of_a_report_stay_text_and_lead_to_their_events() {
-    let text = "</script><b>bold</b>";
-    let report = vec![(String::from("0.500"), String::from(text), Some(20))];
-    let commentary = Commentary { report, warning: Some(text.into()), ..Commentary::default() };
-    let picture = Picture { commentary, ..of(two_votes(true)) };
-    let Some(mut browser) = shown("report", &picture, LAPTOP) else { return };
-    assert_eq!(all(&mut browser, "#report span, #warning", "it.textContent"), [text, text]);
-    browser.click_on("#report button");
-    assert_eq!(browser.number("page.view.subject.numbers[page.view.chart.cursor]"), 20.0);
-    done("report", browser);
 }

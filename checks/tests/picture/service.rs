@@ -2,6 +2,7 @@
 
 use super::{done, of, played, shown};
 use crate::browser::{Browser, LAPTOP};
+use crate::ring::all;
 use crate::sample::told;
 use crate::sharded::stuck;
 use std::time::Duration;
@@ -132,7 +133,7 @@ fn a_lock_with_two_holders_is_marked_instead_of_an_answer() {
     }
     let end = clients.fail(vec![taken]);
     let Some(mut browser) = clients.shown("lock") else { return };
-    assert_eq!(text_at(&mut browser, end, ".bad b"), "client 1, client 2");
+    assert_eq!(text_at(&mut browser, end, ".wrong b"), "client 1, client 2");
     done("lock", browser);
 }
 
@@ -168,4 +169,15 @@ fn groups_report_the_owners_and_leave_room_for_every_label() {
     assert_eq!(browser.text("document.querySelector('.owners td:last-child').innerText"), "102");
     assert_eq!(browser.text(include_str!("cut_off.js")), "");
     done("group-labels", browser);
+}
+
+#[test]
+fn the_log_shows_an_append_that_a_retry_has_added_again() {
+    let Some((_, mut browser)) = played("commands", "paper-retried-write") else { return };
+    browser.press("End");
+    let commands = all(&mut browser, ".commands td:last-child", "it.innerText");
+    let append = r#"append "0" "a""#;
+    let first = commands.iter().position(|it| it == append).expect("the append is in the log");
+    assert_eq!(commands[first + 1], format!("{append}\nsame operation as 2"));
+    done("commands", browser);
 }

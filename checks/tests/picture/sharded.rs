@@ -3,9 +3,11 @@
 
 use super::{done, of, shown};
 use crate::browser::LAPTOP;
+use crate::diagnosis::line;
 use crate::sample::told;
 use trace::EventKind;
 use trace::file::Trace;
+use viewer::diagnosis::{Diagnosis, Moment};
 
 /// The leader of each group, the other servers, and the term. The first group controls the shards.
 const LEADERS: [(&str, [&str; 2], u64); 4] = [
@@ -103,8 +105,9 @@ fn a_failure_with_a_story_opens_at_its_rows() {
         trace.events.iter().filter(|event| matches!(event.what, EventKind::Returned { .. }));
     let story: Vec<u64> = returned.map(|event| event.number).collect();
     let mut picture = of(trace);
-    let row = |event: &u64| (String::from("0.100"), String::from("a get returns"), Some(*event));
-    picture.commentary.report = story.iter().map(row).collect();
+    let evidence = story.iter().map(|event| line("a get returns", Moment::Event(*event))).collect();
+    let headline = WAITS.to_owned();
+    picture.commentary.diagnosis = Some(Diagnosis { headline, evidence, ..Diagnosis::default() });
     let Some(mut browser) = shown("story", &picture, LAPTOP) else { return };
     assert_eq!(browser.number("page.view.chart.past.size"), story.len() as f64);
     let opens = browser.number("page.view.subject.numbers[page.view.chart.cursor]");

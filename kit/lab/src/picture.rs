@@ -2,17 +2,20 @@
 //! it reports.
 
 pub mod captions;
-pub mod commentary;
 
 use crate::exit::CommandError;
+use crate::language::language_of_user;
+use crate::report::diagnosis::Diagnosis;
 use crate::run::artifacts::REPORT_FILE;
 use crate::run::origin::Origin;
+use crate::text::printable_up_to;
 use crate::{step_notes, user_files};
-use course::{Run, Test, root};
-use explain::Finding;
+use course::{Run, RunVerdict, Test, root};
 use std::fs;
 use std::path::{Path, PathBuf};
-use viewer::Picture;
+use viewer::{Commentary, Picture};
+
+const MAX_COMMENT_CHARACTERS: usize = 600;
 
 const PICTURE_FILE: &str = "picture.html";
 
@@ -24,13 +27,28 @@ pub fn draw(
     folder: &Path,
     test: &Test,
     run: &Run,
-    findings: &[Finding],
+    diagnosis: &Diagnosis,
 ) -> Result<PathBuf, String> {
-    let origin = Origin::current(test);
-    let commentary = commentary::of(Some(&origin), run, findings);
-    let mut picture = Picture { commentary, ..Picture::read(folder)? };
-    picture.notes = picture.trace.as_mut().and_then(|trace| step_notes::of(trace, folder, root()));
+    let mut picture = Picture::read(folder)?;
+    picture.commentary = commentary(Some(&Origin::current(test)), run);
+    picture.commentary.diagnosis = Some(diagnosis.for_page());
+    let notes = |trace| step_notes::for_picture(trace, None, Some(diagnosis), folder, root());
+    picture.notes = picture.trace.as_mut().and_then(notes);
     write(picture, folder).map_err(|error| error.message)
+}
+
+/// Returns the name of a run, and the comments of its scenario.
+pub fn commentary(origin: Option<&Origin>, run: &Run) -> Commentary {
+    let current = origin.filter(|origin| origin.has_same_scenario);
+    let file = current.and_then(|origin| origin.test.scenario.as_ref());
+    let comments = file.map(|file| captions::of(file, language_of_user())).unwrap_or_default();
+    let shortened = |text: &String| printable_up_to(text, MAX_COMMENT_CHARACTERS).into_owned();
+    Commentary {
+        name: origin.map(|origin| origin.test.name.clone()),
+        has_passed: run.verdict == RunVerdict::Pass,
+        comments: comments.iter().map(shortened).collect(),
+        ..Commentary::default()
+    }
 }
 
 pub fn page_of(source: &Path) -> PathBuf {

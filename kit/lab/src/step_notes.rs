@@ -1,6 +1,7 @@
 //! Tells the log and the picture which step is wrong, and guesses the line of each change.
 
 use crate::findings::run_in;
+use crate::report::diagnosis::Diagnosis;
 use course::SortedMap;
 use explain::{Observed, Solution};
 use std::cell::RefCell;
@@ -12,6 +13,7 @@ use trace::file::AnnotatedTrace;
 use trace::states::{Record, State, Step, Variable};
 use trace::{Event, FactKind};
 use viewer::StepNotes;
+use viewer::diagnosis::Moment;
 
 #[derive(Debug)]
 struct Notes {
@@ -43,14 +45,18 @@ pub fn of(trace: &mut AnnotatedTrace, folder: &Path, sources: &Path) -> Option<R
     notes(trace, wrong, sources)
 }
 
-/// Like [`of`], for the film that plays a failed run on. The wrong step is that of the failure.
-pub fn of_film(
+/// Like [`of`], but a step is wrong only if the diagnosis says so: after a race, correct code makes
+/// wrong steps. If a film plays the failed run on, the notes are for that film.
+pub fn for_picture(
     failed: &mut AnnotatedTrace,
-    film: &mut AnnotatedTrace,
+    film: Option<&mut AnnotatedTrace>,
+    diagnosis: Option<&Diagnosis>,
     folder: &Path,
     sources: &Path,
 ) -> Option<Rc<dyn StepNotes>> {
-    let wrong = wrong_step(failed, folder);
+    let is_blamed = diagnosis.is_none_or(|diagnosis| diagnosis.moment == Moment::WrongStep);
+    let wrong = wrong_step(failed, folder).filter(|_| is_blamed);
+    let Some(film) = film else { return notes(failed, wrong, sources) };
     if failed.states.is_empty() {
         film.states.clear();
     }

@@ -50,6 +50,8 @@ pub struct RunEnding {
 /// An event that matters, or several with the same text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EventLine {
+    /// The number of the event.
+    pub number: u64,
     /// When the event happened, or happened last.
     pub at: Duration,
     /// The event in words, as the log prints it.

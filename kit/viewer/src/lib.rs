@@ -39,7 +39,7 @@ pub use ending::{EventLine, FailureFocus, RunEnding};
 pub use entry::Entry;
 pub use gaps::missing_events;
 pub use parting::parting;
-pub use picture::{Commentary, Harm, Lesson, PAGE_BYTES, PASSING_FILE, Picture};
+pub use picture::{Commentary, PAGE_BYTES, PASSING_FILE, Picture, diagnosis};
 pub use shards::{Move, Shards, Stage, shard_of};
 pub use trace::{Role, Server};
 pub use views::{StepNotes, as_viewed};

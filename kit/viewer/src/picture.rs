@@ -10,8 +10,10 @@
 //! out, and the page says so.
 
 mod arrows;
+pub mod diagnosis;
 mod film;
 mod page;
+mod pause;
 mod read;
 pub(crate) mod rows;
 mod run;
@@ -23,6 +25,7 @@ pub use read::PASSING_FILE;
 
 use crate::parting::parting;
 use crate::views::StepNotes;
+use diagnosis::Diagnosis;
 use page::Data;
 use run::PageRun;
 use serde::Serialize;
@@ -65,37 +68,14 @@ pub struct Commentary {
     pub has_passed: bool,
     /// Says that the run is of older code.
     pub warning: Option<String>,
-    /// The report's sentence about the failure.
-    pub what: Option<String>,
-    /// The report's sentence about the wrong step.
-    pub wrong: Option<String>,
-    /// The rows of the report that explain the failure: a label, a text, and perhaps an event.
-    pub report: Vec<(String, String, Option<u64>)>,
+    pub diagnosis: Option<Diagnosis>,
     /// The comments of a scenario: those above its first step, then those of each step.
     pub comments: Vec<String>,
-    /// Set if the events go on past the failure.
-    pub harm: Option<Harm>,
-    /// Set if the run is an experiment of the guide.
-    pub lesson: Option<Lesson>,
-}
-
-/// The first lines of an experiment's picture. They take the place of the report, which is folded.
-#[derive(Debug, Clone, Default, Serialize)]
-pub struct Lesson {
-    /// The harm, or that the run shows none.
-    pub outcome: String,
-    /// The property that the harm violates.
-    pub expected: Option<String>,
-    /// The earlier violation that has led to the harm.
-    pub cause: Option<String>,
-}
-
-/// The end of a film that plays on past a broken rule.
-#[derive(Debug, Clone, Serialize)]
-pub struct Harm {
-    pub what: String,
+    /// Set if the events go on past the failure, until its harm.
     #[serde(skip)]
-    pub rule_broken_at: Duration,
+    pub rule_broken_at: Option<Duration>,
+    /// Whether the run is an experiment of the guide, whose page leaves out some details.
+    pub is_lesson: bool,
 }
 
 impl Picture {
@@ -148,10 +128,10 @@ impl Picture {
                 .as_ref()
                 .map(|it| truncated_at(it, end_time(trace) + AFTER_THE_FAILURE));
             let max_rows = if passing.is_some() { max_rows / 2 } else { max_rows };
-            let story: Vec<u64> = self.commentary.report.iter().filter_map(|row| row.2).collect();
-            let run = PageRun::new(trace, self.notes.as_deref(), &story, max_rows, &mut notices);
+            let diagnosis = self.commentary.diagnosis.as_ref();
+            let run = PageRun::new(trace, self.notes.as_deref(), diagnosis, max_rows, &mut notices);
             if let Some(passing) = passing {
-                let beside = PageRun::new(&passing, None, &[], max_rows, &mut Vec::new());
+                let beside = PageRun::new(&passing, None, None, max_rows, &mut Vec::new());
                 let parting = parting(trace, &passing);
                 parts = parting.map(|(one, other)| [run.row_at(one.at), beside.row_at(other.at)]);
                 runs.push(run);
@@ -166,17 +146,12 @@ impl Picture {
         }
         let wrong = self.trace.as_deref().and_then(wrong_operation);
         let commentary = &self.commentary;
-        let wrong_step = runs.first().and_then(PageRun::wrong_step);
-        if let (Some(row), Some(sentence)) = (wrong_step, &commentary.wrong) {
-            runs[0].set_text(row, format!("WRONG TRANSITION: {sentence}"));
-        }
-        let opens = wrong_step.or_else(|| runs.first()?.row_of(wrong?));
-        let told = runs.first().and_then(PageRun::violation);
-        let failure = commentary.what.clone().or(told).or_else(|| self.failure.clone());
-        let broken = commentary.harm.as_ref().zip(runs.first());
-        let broken = broken.map(|(harm, run)| run.row_of_broken_rule(harm.rule_broken_at));
+        let wrong_result = runs.first().and_then(|run| run.row_of(wrong?));
+        let failure = runs.first().and_then(PageRun::violation).or_else(|| self.failure.clone());
+        let broken = commentary.rule_broken_at.zip(runs.first());
+        let broken = broken.map(|(at, run)| run.row_of_broken_rule(at));
         let history = self.history.as_ref();
-        Data { failure, commentary, notices, runs, parts, opens, broken, history }
+        Data { failure, commentary, notices, runs, parts, wrong_result, broken, history }
     }
 }
 

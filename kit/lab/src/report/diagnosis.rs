@@ -1,7 +1,8 @@
 //! What the kit says about one failure, as a value. Every command builds one of these, and
-//! [`Diagnosis::draw`] prints it like an error of the compiler.
+//! [`Diagnosis::draw`] prints it like an error of the compiler. The picture shows the same value.
 
 mod draw;
+mod page;
 mod source;
 #[cfg(test)]
 mod tests;
@@ -11,6 +12,7 @@ pub use source::SourceLine;
 
 use crate::text::printable_up_to;
 use serde::{Deserialize, Serialize};
+use viewer::diagnosis::{Moment, Pause};
 
 /// Every screen has the harm, so it gets only about two rows.
 const MAX_HARM_CHARACTERS: usize = 170;
@@ -22,6 +24,11 @@ pub struct Diagnosis {
     pub is_warning: bool,
     /// The best-supported cause, or else what went wrong.
     pub headline: String,
+    /// The moment that the headline describes.
+    #[serde(default)]
+    pub moment: Moment,
+    /// The pause that the quotes describe, if it is one of this run.
+    pub pause: Option<Pause>,
     /// What went wrong, if the headline is its cause.
     pub harm: Option<String>,
     pub quotes: Vec<Quote>,
@@ -44,6 +51,8 @@ pub struct Quote {
     pub reason: Reason,
     /// What happened at this line, in a few words. It may be empty.
     pub text: String,
+    #[serde(default)]
+    pub moment: Moment,
 }
 
 /// Why a line is quoted. The strongest reason comes first.
@@ -70,6 +79,7 @@ pub enum Label {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Section {
     pub heading: String,
+    pub moment: Option<Moment>,
     pub rows: Vec<Row>,
 }
 
@@ -82,6 +92,7 @@ pub struct Row {
     pub rank: usize,
     /// A command or a path is never wrapped.
     pub is_to_copy: bool,
+    pub moment: Option<Moment>,
 }
 
 impl Diagnosis {
@@ -101,9 +112,20 @@ impl Diagnosis {
 
     /// Quotes the line at `file:line`, unless it is quoted already or is not the learner's.
     pub fn quote(&mut self, place: &str, reason: Reason, text: impl Into<String>) {
+        self.quote_at(Moment::Failure, place, reason, text);
+    }
+
+    /// Quotes a line that ran before the failure.
+    pub fn quote_at(
+        &mut self,
+        moment: Moment,
+        place: &str,
+        reason: Reason,
+        text: impl Into<String>,
+    ) {
         let Some(line) = SourceLine::at(place) else { return };
         if self.quotes.iter().all(|quote| quote.line != line) {
-            self.quotes.push(Quote { line, reason, text: text.into() });
+            self.quotes.push(Quote { line, reason, text: text.into(), moment });
         }
     }
 
@@ -120,13 +142,13 @@ impl Diagnosis {
 
 impl Section {
     pub fn new(heading: impl Into<String>) -> Section {
-        Section { heading: heading.into(), rows: Vec::new() }
+        Section { heading: heading.into(), ..Section::default() }
     }
 
     /// Adds a row that matters less than the earlier ones.
     pub fn add(&mut self, margin: impl Into<String>, text: impl Into<String>) {
         let rank = self.rows.len();
-        self.rows.push(Row { margin: margin.into(), text: text.into(), rank, is_to_copy: false });
+        self.rows.push(Row { margin: margin.into(), text: text.into(), rank, ..Row::default() });
     }
 
     /// Adds a row for each line, with that line's indentation.

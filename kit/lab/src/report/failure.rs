@@ -63,11 +63,13 @@ impl<'f> Failure<'f> {
         let explanation = Explanation::of(self.run);
         let mut diagnosis = cause::diagnose(&explanation, self.step);
         self.add_context(&mut diagnosis);
+        let details = details::of(self, &explanation, &diagnosis);
+        // Without the file, a later picture diagnoses the run again.
+        let _ = self.run.files.as_ref().map(|kept| diagnosis.keep_in(kept));
         // In the staff's clone, the commands would run the reference instead of the student's code.
         if !is_appeal() {
             self.add_commands(&mut diagnosis, width);
         }
-        let details = details::of(self, &explanation);
         if let Some(kept) = &self.run.files {
             let file = Screen::new(MAX_HEADING_WIDTH, None);
             let text = draw_sections(&details, file.width)
@@ -181,6 +183,16 @@ impl<'f> Failure<'f> {
             None => None,
         };
     }
+}
+
+/// Diagnoses a run whose code is not at hand, so that no line of it can be named.
+pub fn diagnose_without_code(run: &Run) -> Diagnosis {
+    let mut run = run.clone();
+    if let Some(failed_at) = &mut run.failed_at {
+        failed_at.waiting.rows.clear();
+    }
+    let diagnosis = cause::diagnose(&Explanation::without_code(run), None);
+    Diagnosis { quotes: Vec::new(), ..diagnosis }
 }
 
 /// Whether commands show the run in this folder by default.

@@ -3,6 +3,7 @@
 use super::diagnosis::{Row, Section};
 use crate::findings::seen;
 use explain::{Detail, Finding, Kind, Language};
+use viewer::diagnosis::Moment;
 
 /// Returns a finding with its rows. Most places in those rows are guesses, which each row says.
 pub fn section(finding: &Finding, language: Language) -> Section {
@@ -19,9 +20,10 @@ pub fn section(finding: &Finding, language: Language) -> Section {
             text: sentence(detail, language),
             rank: if finding.kind == Kind::Story { detail.rank } else { position },
             is_to_copy: false,
+            moment: detail.event.map(Moment::Event),
         }
     };
-    Section { heading, rows: details.enumerate().map(row).collect() }
+    Section { rows: details.enumerate().map(row).collect(), ..Section::new(heading) }
 }
 
 /// Returns a detail with the words that let it stand without its label.

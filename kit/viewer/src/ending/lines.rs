@@ -134,7 +134,16 @@ pub(super) fn event_lines(
         line = kind.map(|_| lines.len()).or(line);
         let routine_step = kind.and_then(routine);
         let (at, text) = (event.at, text(event, trace, shown));
-        lines.push(EventLine { at, text, repeated: None, led_to_failure, routine_step, need });
+        let number = event.number;
+        lines.push(EventLine {
+            number,
+            at,
+            text,
+            repeated: None,
+            led_to_failure,
+            routine_step,
+            need,
+        });
     }
     lines
 }

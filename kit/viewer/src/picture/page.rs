@@ -8,6 +8,7 @@ use serde_json::Value;
 /// The data that the page reads.
 #[derive(Serialize)]
 pub struct Data<'p> {
+    /// The headline of a failure without a diagnosis.
     pub failure: Option<String>,
     pub commentary: &'p Commentary,
     /// What a reader must know about the files: incomplete, only the last events, or events
@@ -17,9 +18,8 @@ pub struct Data<'p> {
     pub runs: Vec<PageRun>,
     /// The rows at which the two runs begin to differ.
     pub parts: Option<[usize; 2]>,
-    /// The row at which the page opens, if that is not the violation: the wrong step, or an
-    /// operation whose wrong result the test notices only at its end.
-    pub opens: Option<usize>,
+    /// The row of an operation whose wrong result the test notices only at its end.
+    pub wrong_result: Option<usize>,
     /// The row of the broken rule, in a film that plays on. The last row is then the harm.
     pub broken: Option<usize>,
     pub history: Option<&'p Value>,
@@ -32,10 +32,14 @@ impl Data<'_> {
 }
 
 const HTML: &str = include_str!("page/page.html");
-const STYLE: &str = concat!(include_str!("page/style.css"), include_str!("page/ring.css"));
+const STYLE: &str = concat!(
+    include_str!("page/style.css"),
+    include_str!("page/diagnosis.css"),
+    include_str!("page/ring.css")
+);
 
 /// Each script comes after those that it needs.
-const SCRIPTS: [&str; 22] = [
+const SCRIPTS: [&str; 25] = [
     include_str!("page/data.js"),
     include_str!("page/past.js"),
     include_str!("page/rows.js"),
@@ -49,7 +53,10 @@ const SCRIPTS: [&str; 22] = [
     include_str!("page/pointer.js"),
     include_str!("page/map.js"),
     include_str!("page/state.js"),
-    include_str!("page/commentary.js"),
+    include_str!("page/damage.js"),
+    include_str!("page/scenario.js"),
+    include_str!("page/moments.js"),
+    include_str!("page/diagnosis.js"),
     include_str!("page/film.js"),
     include_str!("page/ring.js"),
     include_str!("page/player.js"),
@@ -71,10 +78,8 @@ const GROUPS_SCRIPT: &str = include_str!("page/groups.js");
 const SERVICE_STYLE: &str = include_str!("page/service.css");
 const SERVICE_SCRIPT: &str = include_str!("page/service.js");
 
-/// The parts that only an experiment of the guide needs.
-const LESSON_STYLE: &str = include_str!("page/lesson.css");
-const LESSON_SCRIPT: &str =
-    concat!(include_str!("page/lesson_words.js"), include_str!("page/lesson.js"));
+/// Only an experiment of the guide needs this script.
+const LESSON_SCRIPT: &str = include_str!("page/lesson_words.js");
 
 pub fn page(title: &str, data: &Data<'_>) -> String {
     let json = serde_json::to_string(data).expect("cannot serialize the page's data");
@@ -86,11 +91,8 @@ pub fn page(title: &str, data: &Data<'_>) -> String {
         true => (SERVICE_STYLE, SERVICE_SCRIPT),
         false => ("", ""),
     };
-    let (lesson_style, lesson_script) = match data.commentary.lesson {
-        Some(_) => (LESSON_STYLE, LESSON_SCRIPT),
-        None => ("", ""),
-    };
-    let style = [STYLE, groups_style, service_style, lesson_style].concat();
+    let lesson_script = if data.commentary.is_lesson { LESSON_SCRIPT } else { "" };
+    let style = [STYLE, groups_style, service_style].concat();
     let [first @ .., start] = SCRIPTS;
     let beside = if data.runs.len() > 1 { BESIDE_SCRIPT } else { "" };
     let scripts = first.concat() + beside + groups_script + service_script + lesson_script + start;

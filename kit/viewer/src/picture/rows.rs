@@ -25,6 +25,15 @@ pub struct Row<'t> {
     pub causes: Vec<u64>,
     /// Whether this event, or another event of its call, changes the state of a server.
     pub changes_state: bool,
+    pub appended: Option<Appended>,
+}
+
+/// An entry that a leader has appended on the thread that handles a client's call.
+#[derive(Debug, Clone, Copy)]
+pub struct Appended {
+    pub call: u64,
+    pub index: u64,
+    pub term: u64,
 }
 
 /// The kind of a row. The page filters by it, and identifies it by its letter.
@@ -55,6 +64,8 @@ pub enum Kind {
     State = b'r',
     /// The first step that departs from figure 2.
     WrongStep = b'w',
+    /// What a thread did before or after its pause, or what another thread did meanwhile.
+    Pause = b'z',
     /// A line of the log.
     Log = b'l',
     /// A step of the test.
@@ -168,7 +179,8 @@ pub fn rows<'t>(trace: &'t AnnotatedTrace, notes: Option<&'t dyn StepNotes>) -> 
         changed.extend(seen.changed.iter().map(|(server, _)| *server));
         let servers = current(changed, &cluster, &views);
         let id = event.number;
-        rows.push(Row { event: Cow::Borrowed(event), id, kind, servers, causes, changes_state });
+        let event = Cow::Borrowed(event);
+        rows.push(Row { event, id, kind, servers, causes, changes_state, appended: None });
     }
     mark_whole_calls(&mut rows, &matter);
     rows
@@ -195,8 +207,14 @@ impl Row<'_> {
             servers: Vec::new(),
             causes: change.step.handles.into_iter().collect(),
             changes_state: !change.is_bookkeeping(),
+            appended: appended(change),
         }
     }
+}
+
+fn appended(change: &Change<'_>) -> Option<Appended> {
+    let (index, term) = change.own_entry()?;
+    Some(Appended { call: change.step.serves?, index, term })
 }
 
 /// Returns the requests between the events of the evidence, and the wrong step.

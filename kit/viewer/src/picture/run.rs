@@ -1,7 +1,9 @@
 //! One run in the form that the page reads: a column for each property of its rows.
 
 use crate::picture::arrows::{self, Arrow};
+use crate::picture::diagnosis::Diagnosis;
 use crate::picture::film::Film;
+use crate::picture::pause;
 use crate::picture::rows::{self, Kind, Row};
 use crate::picture::service::Service;
 use crate::picture::shard_timeline::ShardTimeline;
@@ -52,7 +54,7 @@ pub struct PageRun {
     states: Vec<States>,
     /// States of the network: first row, last row, name.
     bars: Vec<(usize, usize, String)>,
-    /// The rows that `n` and `p` go to: violations, the wrong step, crashes and new leaders.
+    /// The rows that `n` and `p` go to: violations, the cause, crashes and new leaders.
     stops: Vec<usize>,
     film: Film,
     /// The shards of a sharded service.
@@ -71,17 +73,21 @@ struct StringTable {
 
 impl PageRun {
     /// Creates a run from at most `most_rows` rows of a trace. Adds to `notices` what the reader
-    /// must know. The events of the `story` are never omitted.
+    /// must know. The events of the diagnosis are never omitted.
     pub fn new(
         trace: &AnnotatedTrace,
         notes: Option<&dyn StepNotes>,
-        story: &[u64],
+        diagnosis: Option<&Diagnosis>,
         most_rows: usize,
         notices: &mut Vec<String>,
     ) -> PageRun {
         notices.extend(file_notice(trace));
-        let all = rows::rows(trace, notes);
-        let (kept, notice) = select_rows(&all, story, most_rows);
+        let mut all = rows::rows(trace, notes);
+        if let Some(pause) = diagnosis.and_then(|it| it.pause.as_ref()) {
+            pause::insert(pause, &mut all, &trace.header);
+        }
+        let story = diagnosis.map(Diagnosis::events).unwrap_or_default();
+        let (kept, notice) = select_rows(&all, &story, most_rows);
         notices.extend(notice);
         let header = &trace.header;
         let states = states::states(&all, &kept, header.servers);
@@ -140,18 +146,6 @@ impl PageRun {
         let after = self.row_at(at + Duration::from_micros(1));
         let first = self.kinds.find(Kind::Violation.letter());
         first.filter(|row| *row <= after).unwrap_or(after)
-    }
-
-    pub fn wrong_step(&self) -> Option<usize> {
-        self.kinds.find(Kind::WrongStep.letter())
-    }
-
-    /// Gives a row a text that names its server itself.
-    pub fn set_text(&mut self, row: usize, text: String) {
-        self.who[row] = self.names.len();
-        self.names.push(String::new());
-        self.texts[row] = self.words.len();
-        self.words.push(text);
     }
 
     /// Returns the row of an event, if it has one.
@@ -225,7 +219,7 @@ fn select_rows(rows: &[Row<'_>], story: &[u64], most: usize) -> (Vec<bool>, Opti
         }
     }
     for (row, is_kept) in rows.iter().zip(&mut kept) {
-        *is_kept |= row.kind == Kind::WrongStep || story.contains(&row.id);
+        *is_kept |= matches!(row.kind, Kind::WrongStep | Kind::Pause) || story.contains(&row.id);
     }
     let at = |place: usize| rows[place].event.at.as_secs_f64();
     let count = rows.len() - kept.iter().filter(|kept| **kept).count();
@@ -300,7 +294,7 @@ fn bars(trace: &AnnotatedTrace, rows: &[Row<'_>]) -> Vec<(usize, usize, String)>
 
 fn stops(rows: &[Row<'_>], states: &[States]) -> Vec<usize> {
     let worth = |row: &Row<'_>| {
-        matches!(row.kind, Kind::Violation | Kind::WrongStep)
+        matches!(row.kind, Kind::Violation | Kind::WrongStep | Kind::Pause)
             || matches!(row.event.what, EventKind::Crashed { .. })
     };
     let mut stops: Vec<usize> =

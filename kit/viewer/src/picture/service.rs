@@ -1,10 +1,12 @@
 //! A service as its clients see it: their operations, the values that the answers show, the holders
 //! of locks, and the owners of shards. The tests cannot look into a server's store.
 
+mod commands;
 mod values;
 
 use crate::picture::rows::Row;
 use crate::shards::shard_of;
+use commands::{Command, Commands};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use trace::file::AnnotatedTrace;
@@ -18,6 +20,8 @@ const MAX_CHARACTERS: usize = 100;
 pub struct Service {
     /// In the order of their calls.
     operations: Vec<Operation>,
+    /// In the order in which they were committed.
+    commands: Vec<Command>,
     /// The row, the lock's name, the client, and what the client does.
     locks: Vec<(usize, String, usize, LockStep)>,
     /// The configurations that a query has returned, or that a group was the first to adopt.
@@ -57,11 +61,13 @@ impl Service {
         let mut service = Service::default();
         let mut values = Values::new(trace.missing() == 0 && crate::gaps::gap(trace).is_none());
         let mut pending = BTreeMap::new();
+        let mut commands = Commands::default();
         let evidence = evidence(trace);
         let mut place = 0;
         for (row, is_kept) in rows.iter().zip(kept) {
             let about = trace.about.get(&row.id);
             service.see_owners(place, &row.event, about);
+            commands.see(row, place, &pending, &trace.header);
             match &row.event.what {
                 EventKind::Called { client, operation } => {
                     let key = about.and_then(About::key);
@@ -95,8 +101,21 @@ impl Service {
             }
             place += usize::from(*is_kept);
         }
-        service.operations.retain(|operation| !operation.is_omitted && !operation.text.is_empty());
+        service.commands = commands.committed;
+        service.remove_omitted();
         (!service.operations.is_empty()).then_some(service)
+    }
+
+    fn remove_omitted(&mut self) {
+        let is_shown = |operation: &Operation| !operation.is_omitted && !operation.text.is_empty();
+        let positions = 0..self.operations.len();
+        let shown = Vec::from_iter(positions.filter(|it| is_shown(&self.operations[*it])));
+        self.operations.retain(is_shown);
+        self.commands.retain_mut(|command| {
+            let position = shown.binary_search(&command.operation);
+            command.operation = position.unwrap_or_default();
+            position.is_ok()
+        });
     }
 
     /// Describes the wrong read, if the previous answer leaves only one value that it could return.

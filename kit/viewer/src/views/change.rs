@@ -4,7 +4,7 @@ use super::{StepNotes, group_of};
 use std::time::Duration;
 use trace::file::Header;
 use trace::states::{State, StateLog, Step, Variable};
-use trace::{Entries as _, Event};
+use trace::{Entries as _, Event, Role};
 
 /// A step that changes the state of a server.
 pub(crate) struct Change<'t> {
@@ -57,6 +57,15 @@ impl<'t> Change<'t> {
             matches!(variable, Variable::Match(_) | Variable::Next(_) | Variable::Applied)
         };
         !self.is_wrong && self.variables.iter().all(follows)
+    }
+
+    /// Returns the index and the term of the entry that a leader appends, if there is exactly one.
+    pub(crate) fn own_entry(&self) -> Option<(u64, u64)> {
+        let index = self.after.log.last();
+        let is_own = self.before.role == Role::Leader
+            && self.after.log.term_at(index) == Some(self.before.term)
+            && index.checked_sub(1) == Some(self.before.log.last());
+        (is_own && !self.step.is_mixed).then_some((index, self.before.term))
     }
 
     pub(crate) fn only_applies(&self) -> bool {

@@ -186,7 +186,7 @@ fn without_rows_of(mark: &str, text: &str) -> String {
     text.split_inclusive('\n').filter(|row| !is_empty(row)).collect()
 }
 
-fn printable(text: &str) -> String {
+pub(super) fn printable(text: &str) -> String {
     printable_up_to(text, MAX_CHARACTERS).into_owned()
 }
 
@@ -210,7 +210,7 @@ impl Section {
 }
 
 impl Label {
-    fn word(self) -> &'static str {
+    pub(super) fn word(self) -> &'static str {
         match self {
             Label::Harm => "harm",
             Label::Yours => "yours",
@@ -222,7 +222,7 @@ impl Label {
 }
 
 impl Reason {
-    fn word(self) -> &'static str {
+    pub(super) fn word(self) -> &'static str {
         match self {
             Reason::Cause => "cause",
             Reason::Guess => "guess",

@@ -21,6 +21,10 @@ pub struct SourceLine {
     pub statement: RangeInclusive<usize>,
     /// Where its code begins. It counts from 1.
     pub column: usize,
+    /// Its statement, and the start of the block that this opens. The picture may be drawn after
+    /// the learner has edited the file.
+    #[serde(default)]
+    pub code: Vec<String>,
 }
 
 impl SourceLine {
@@ -45,7 +49,13 @@ impl SourceLine {
         let statement = number - above.min(MAX_OTHER_LINES)..=number + below.min(MAX_OTHER_LINES);
         let function = function_around(&lines[..=index]);
         let column = 1 + lines[index].chars().take_while(|it| it.is_whitespace()).count();
-        Some(SourceLine { file, number, function, statement, column })
+        let opens_block = code_of(lines[statement.end() - 1]).ends_with('{');
+        let end = statement.end() + if opens_block { MAX_OTHER_LINES } else { 0 };
+        let code = &lines[statement.start() - 1..end.min(lines.len())];
+        let written = code.iter().filter(|line| !line.trim().is_empty());
+        let depth = written.map(|line| indentation(line)).min().unwrap_or(0);
+        let code = code.iter().map(|line| line.get(depth..).unwrap_or(line).to_owned()).collect();
+        Some(SourceLine { file, number, function, statement, column, code })
     }
 
     /// Names the function at `file:line`, or else that place.

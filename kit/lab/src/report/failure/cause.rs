@@ -12,6 +12,7 @@ use crate::run::unit_tests::FailedStep;
 use crate::text::{is_backtrace_line, printable_up_to};
 use course::{CauseId, CauseKind, NoteId, RaceSearch, Run, Statement};
 use explain::{Finding, Kind};
+use viewer::diagnosis::Moment;
 
 /// The message of a failure gets at most this many characters. The details contain all of it.
 const MAX_MESSAGE_CHARACTERS: usize = 300;
@@ -80,9 +81,10 @@ fn add_cause(diagnosis: &mut Diagnosis, run: &Run, explanation: &Explanation) ->
 
 /// Adds the guesses at the lines of a wrong transition, and what that transition did.
 pub fn add_wrong_step(diagnosis: &mut Diagnosis, wrong: &Finding) {
+    diagnosis.moment = Moment::WrongStep;
     let guesses = wrong.details.iter().filter(|detail| is_look_at(detail));
     for place in guesses.filter_map(|guess| guess.place.as_ref()) {
-        diagnosis.quote(&place.to_string(), Reason::Guess, "");
+        diagnosis.quote_at(Moment::WrongStep, &place.to_string(), Reason::Guess, "");
     }
     // The handled message and the changes are short, so they share one sentence.
     let language = language_of_user();
@@ -95,7 +97,7 @@ pub fn add_wrong_step(diagnosis: &mut Diagnosis, wrong: &Finding) {
         Some(handled) => say!("{handled}; {changes}", "{handled}；{changes}"),
         None => changes,
     };
-    let mut section = Section::new(heading);
+    let mut section = Section { moment: Some(Moment::WrongStep), ..Section::new(heading) };
     let senders = wrong.details.iter().filter(|detail| detail.label.id == "label-senders");
     for sender in senders {
         section.add("", sender.text.text(language));

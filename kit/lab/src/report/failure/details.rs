@@ -5,22 +5,22 @@ use super::{Failure, cause, is_latest, own_protocol, race, threads};
 use crate::findings::is_long;
 use crate::language::{language_of_user, say};
 use crate::picture;
-use crate::report::diagnosis::Section;
+use crate::report::diagnosis::{Diagnosis, Section};
 use crate::report::{finding, steps};
 use crate::run::profile::is_appeal;
 use crate::run::reproduce::{command_to_reproduce, command_to_shrink, command_to_simulate};
 use crate::run::unit_tests::FailedStep;
 use crate::text::{after, counted, short, typed};
 use course::{LabKind, MAKE, Part, RunRecord, Statement, seed_with_version};
-use explain::{Finding, Kind};
+use explain::Kind;
 use trace::file;
 
-pub fn of(failure: &Failure, explanation: &Explanation) -> Vec<Section> {
+pub fn of(failure: &Failure, explanation: &Explanation, diagnosis: &Diagnosis) -> Vec<Section> {
     let run = failure.run;
     if run.open_task().is_some() || run.has_departed() {
         return Vec::new();
     }
-    let mut details = origin(failure, &explanation.findings);
+    let mut details = origin(failure, diagnosis);
     details.extend(commands(failure).into_iter().filter(|_| !is_appeal()));
     if let Some(failed_at) = &run.failed_at {
         match &explanation.scene {
@@ -64,7 +64,7 @@ fn lacks_raft(part: &Part) -> bool {
 }
 
 /// Returns the seed, the files, and the other tests.
-fn origin(failure: &Failure, findings: &[Finding]) -> Vec<Section> {
+fn origin(failure: &Failure, diagnosis: &Diagnosis) -> Vec<Section> {
     let run = failure.run;
     let after = run.simulated.as_ref().and_then(after);
     let after = after.map_or(String::new(), |after| format!(", after {after}"));
@@ -89,7 +89,7 @@ fn origin(failure: &Failure, findings: &[Finding]) -> Vec<Section> {
     // events has no picture, and `lab picture` says why.
     if is_long(&kept.join(file::NAME)) {
         files = files.with_text_to_copy(format!("{MAKE} picture FILE={}", typed(kept)));
-    } else if let Ok(page) = picture::draw(kept, failure.selected.test, run, findings) {
+    } else if let Ok(page) = picture::draw(kept, failure.selected.test, run, diagnosis) {
         files = files.with_text_to_copy(short(&page).display().to_string());
     }
     sections.push(files);

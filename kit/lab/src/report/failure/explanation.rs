@@ -54,8 +54,17 @@ impl Explanation {
         self.findings.iter().find(|finding| finding.kind == kind)
     }
 
+    pub fn without_code(run: Run) -> Explanation {
+        // No source is found below a file.
+        let sources = run.files.clone().unwrap_or_default().join(file::NAME);
+        Explanation::of_kept(KeptRun { sources, ..KeptRun::of(run) })
+    }
+
     fn read(run: Run) -> Explanation {
-        let kept = KeptRun::of(run);
+        Explanation::of_kept(KeptRun::of(run))
+    }
+
+    fn of_kept(kept: KeptRun) -> Explanation {
         let findings = explain::explain(&kept.evidence());
         let kept = kept.with_last_states();
         let scene = scene::describe(&kept, &findings);

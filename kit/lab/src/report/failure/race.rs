@@ -1,8 +1,9 @@
 //! Describes a race: where a thread was paused, and what happened meanwhile.
 
 use crate::language::say;
-use crate::report::diagnosis::{Diagnosis, Label, Reason, Section, SourceLine};
+use crate::report::diagnosis::{Diagnosis, Label, Reason, Row, Section, SourceLine};
 use course::{ActionKind, Race, RaceSearch, Run, ThreadAction, VariableChange};
+use viewer::diagnosis::{Moment, Pause, PauseAction};
 
 /// Adds a race or a spurious wake-up that is proven to be the cause. Returns whether there is one.
 pub fn add_cause(diagnosis: &mut Diagnosis, run: &Run) -> bool {
@@ -24,6 +25,7 @@ pub fn add_pause(diagnosis: &mut Diagnosis, run: &Run) {
     // Such a pause is better evidence than the guesses at a transition's lines.
     let other_quotes = std::mem::take(&mut diagnosis.quotes);
     quote_ends(diagnosis, pause, Reason::Guess);
+    diagnosis.pause = pause_in(run, pause);
     for quote in other_quotes {
         if diagnosis.quotes.iter().all(|known| known.line != quote.line) {
             diagnosis.quotes.push(quote);
@@ -34,7 +36,8 @@ pub fn add_pause(diagnosis: &mut Diagnosis, run: &Run) {
     if let Some(action) = pause.meanwhile.first().map(describe) {
         heading += &say!("; meanwhile, {action}", "；在此期间，{action}");
     }
-    diagnosis.sections.insert(0, Section::new(heading));
+    let section = Section { moment: Some(Moment::DuringPause), ..Section::new(heading) };
+    diagnosis.sections.insert(0, section);
     if let Some(note) = note {
         diagnosis.remarks.insert(0, vec![(Label::Note, note)]);
     }
@@ -72,12 +75,15 @@ fn add_race(diagnosis: &mut Diagnosis, race: &Race, run: &Run) {
         ),
     });
     quote_ends(diagnosis, race, Reason::Cause);
+    diagnosis.moment = Moment::AfterPause;
+    diagnosis.pause = pause_in(run, race);
     if let Some(other) = meanwhile.first() {
         // If no lock or event loop orders the two threads, the mistake may be on either side.
         let is_locked = matches!(other.kind, ActionKind::Lock | ActionKind::Read);
         if !is_locked && other.kind != ActionKind::Change && before.kind != ActionKind::Send {
             let verb = verb(other);
-            diagnosis.quote(&other.place, Reason::Cause, say!("meanwhile, {verb}", "其间{verb}"));
+            let text = say!("meanwhile, {verb}", "其间{verb}");
+            diagnosis.quote_at(Moment::DuringPause, &other.place, Reason::Cause, text);
         }
         let action = describe(other);
         let mut section = Section::new(match race.is_of_simpler_run {
@@ -87,9 +93,11 @@ fn add_race(diagnosis: &mut Diagnosis, race: &Race, run: &Run) {
             ),
             false => say!("between 1 and 2, {action}", "在 1 和 2 之间，{action}"),
         });
+        section.moment = Some(Moment::DuringPause);
         if !after.changes.is_empty() {
             let changes = changes(after);
-            section.add("", say!("then, at 2{changes}", "随后在 2{changes}"));
+            let text = say!("then, at 2{changes}", "随后在 2{changes}");
+            section.rows.push(Row { text, moment: Some(Moment::AfterPause), ..Row::default() });
         }
         diagnosis.sections.push(section);
     }
@@ -100,11 +108,42 @@ fn quote_ends(diagnosis: &mut Diagnosis, race: &Race, reason: Reason) {
     let first = format!("1. {}", verb(&race.before));
     let second = format!("2. {}", verb(&race.after));
     if race.before.place == race.after.place {
-        diagnosis.quote(&race.after.place, reason, format!("{first}, {second}"));
+        diagnosis.quote_at(
+            Moment::AfterPause,
+            &race.after.place,
+            reason,
+            format!("{first}, {second}"),
+        );
     } else {
-        diagnosis.quote(&race.after.place, reason, second);
-        diagnosis.quote(&race.before.place, reason, first);
+        diagnosis.quote_at(Moment::AfterPause, &race.after.place, reason, second);
+        diagnosis.quote_at(Moment::BeforePause, &race.before.place, reason, first);
     }
+}
+
+/// Returns the pause for the timeline, unless the race was found in another seed.
+fn pause_in(run: &Run, race: &Race) -> Option<Pause> {
+    let own = if race.is_of_simpler_run { race.in_own_run.as_deref()? } else { race };
+    let action = |action: &ThreadAction, text: String| PauseAction {
+        thread: action.thread.clone(),
+        seconds: action.seconds,
+        text,
+    };
+    let milliseconds = (own.after.seconds - own.before.seconds) * 1000.0;
+    let decimals = if milliseconds < 10.0 { 3 } else { 0 };
+    let length = format!("{milliseconds:.decimals$}");
+    let first = briefly(&own.before);
+    let first =
+        say!("1. {first}, and paused for {length} ms", "1. {first}，随后暂停了 {length} 毫秒");
+    let during = own.meanwhile.first().map(|other| {
+        let text = briefly(other);
+        action(other, say!("meanwhile, {text}", "其间，{text}"))
+    });
+    let pause = Pause {
+        before: action(&own.before, first),
+        during,
+        after: action(&own.after, format!("2. {}", briefly(&own.after))),
+    };
+    (run.simulated.is_some() && run.seed == race.seed).then_some(pause)
 }
 
 fn add_spurious_wakeup(diagnosis: &mut Diagnosis, wait: &ThreadAction) {
@@ -161,10 +200,20 @@ fn evidence(race: &Race, run: &Run) -> String {
 }
 
 fn describe(action: &ThreadAction) -> String {
-    let ThreadAction { function, place, .. } = action;
-    let function = SourceLine::at(place).and_then(|line| line.function).unwrap_or(function.clone());
+    let place = &action.place;
+    let function = function_of(action);
     let verb = verb(action);
     say!("`{function}` {verb} at {place}", "`{function}` 在 {place} {verb}") + &changes(action)
+}
+
+/// The timeline has other rows for the changes.
+fn briefly(action: &ThreadAction) -> String {
+    format!("{} {}", function_of(action), verb(action))
+}
+
+fn function_of(action: &ThreadAction) -> String {
+    let function = SourceLine::at(&action.place).and_then(|line| line.function);
+    function.unwrap_or(action.function.clone())
 }
 
 fn verb(action: &ThreadAction) -> String {

@@ -11,6 +11,7 @@ use std::time::Duration;
 use trace::EventKind;
 use trace::file::{AnnotatedTrace, Header, Trace};
 use trace::states::Record;
+use viewer::diagnosis::Moment;
 use viewer::{EventLine, FailureFocus, RunEnding, Shards};
 
 /// A report shows this many of the last events, or more if a broken rule needs them.
@@ -110,12 +111,14 @@ fn deciding_events(ending: &RunEnding, since: Duration) -> Option<Section> {
         let is_among = |count: &usize| ending.last(count + 1).contains(&event);
         let rank = (0..DECIDING_EVENTS).find(is_among)?;
         let margin = format!("{:.3}  ", event.at.as_secs_f64());
-        let row = Row { margin, text: with_short_numbers(&event.text), rank, is_to_copy: false };
+        let text = with_short_numbers(&event.text);
+        let moment = Some(Moment::Event(event.number));
+        let row = Row { margin, text, rank, is_to_copy: false, moment };
         (event.led_to_failure && event.at >= since).then_some(row)
     };
     let rows = Vec::from_iter(ending.last(DECIDING_EVENTS).into_iter().filter_map(row));
     let heading = say!("these events led to the failure:", "这些事件导致了失败：");
-    (!rows.is_empty()).then_some(Section { heading, rows })
+    (!rows.is_empty()).then_some(Section { rows, ..Section::new(heading) })
 }
 
 /// `S1 down since 2.533 s`, and `S3 S4 disconnected since 3.1 s`.

@@ -167,6 +167,7 @@ fn race_in_vote() -> Race {
     Race {
         seed: 77,
         is_of_simpler_run: false,
+        in_own_run: None,
         before: action(ActionKind::Unlock, first),
         meanwhile: vec![action(ActionKind::Lock, applier().place.unwrap_or_default())],
         after: action(ActionKind::Lock, vote()),
@@ -282,4 +283,24 @@ fn slow_saves_are_in_the_diagnosis_of_a_service_only_if_it_is_too_slow() {
         let text = on_screen(&run);
         assert_eq!(text.contains("slow saves"), is_shown, "{text}");
     }
+}
+
+#[test]
+fn the_picture_marks_only_a_pause_of_the_run_that_it_shows() {
+    let pause_of = |race: Race, seed: u64| {
+        let mut run = failed(CauseKind::BrokenRule, CauseId::OneVotePerTerm, Vec::new());
+        run.seed = seed;
+        run.simulated = Some(Default::default());
+        run.race = Some(RaceSearch::Found(Box::new(race)));
+        let page = cause::diagnose(&explained(run, vec![wrong_step()], None), None).for_page();
+        assert_eq!(page.cause, viewer::diagnosis::Moment::AfterPause);
+        page.pause.map(|pause| pause.after.seconds)
+    };
+    assert_eq!(pause_of(race_in_vote(), 77), Some(1.0));
+    assert_eq!(pause_of(race_in_vote(), 78), None);
+    let mut own = race_in_vote();
+    own.after.seconds = 2.0;
+    let simpler =
+        Race { is_of_simpler_run: true, in_own_run: Some(Box::new(own)), ..race_in_vote() };
+    assert_eq!(pause_of(simpler, 77), Some(2.0));
 }

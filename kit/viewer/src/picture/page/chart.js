@@ -4,8 +4,11 @@
 
 const ROW_PIXELS = 21;
 const MOST_ROW_PIXELS = 60;
-const TEXT_PIXELS = 15;
+const TEXT_PIXELS = 16;
 const MOVE_MILLISECONDS = 220;
+
+/** What led to an event matters more than what followed, so it is shown this far down. */
+const OPENING_SHARE = 0.8;
 
 /** Some room above the first row and below the last one. */
 const MARGIN_PIXELS = 24;
@@ -35,6 +38,7 @@ class Chart {
     this.canvas.setAttribute("aria-label", "Events, newest last: arrow keys select one");
     this.heads = document.createElement("div");
     this.heads.className = "heads";
+    this.heads.inert = !document.body.classList.contains("more");
     this.element.append(this.heads, this.canvas);
     this.context = this.canvas.getContext("2d");
     new ResizeObserver(() => this.resize()).observe(this.canvas);
@@ -61,7 +65,7 @@ class Chart {
   }
 
   /** Reserves a box for a label. Returns false if it would overlap an earlier one. */
-  claim(left, y, width, height = 11) {
+  claim(left, y, width, height = 14) {
     const overlaps = (box) => left < box.left + box.width && box.left < left + width
       && Math.abs(y - box.y) < (height + box.height) / 2;
     if (this.labels.some(overlaps)) return false;
@@ -94,21 +98,22 @@ class Chart {
     this.canvas.height = Math.round(clientHeight * scale);
     this.context.setTransform(scale, 0, 0, scale, 0, 0);
     this.placeLanes();
-    if (isFirst && clientHeight) this.reveal(this.cursor, page.lesson ? 0.9 : 0.75);
+    if (isFirst && clientHeight) this.reveal(this.cursor, OPENING_SHARE);
     // Paint immediately, because the canvas is empty now.
     this.paint();
   }
 
   placeLanes() {
     const isNarrow = this.isNarrow = this.width < 560;
-    this.timeX = isNarrow ? 44 : 62;
+    this.timeX = isNarrow ? 50 : 66;
     this.weights = this.subject.laneWeights(this.hiddenLanes);
     const { weights } = this;
     const sum = weights.reduce((total, weight) => total + weight, 0);
     const before = weights.map((_, lane) => this.subject.roomBefore?.(lane, isNarrow) ?? 0);
-    const words = isNarrow ? 120 : Math.min(420, this.width * 0.5);
+    const words = isNarrow ? 120 : this.subject.textRoom(this.width);
     const room = this.width - this.timeX - words - before.reduce((all, it) => all + it, 0);
-    this.laneWidth = Math.max(isNarrow ? 17 : 26, Math.min(isNarrow ? 36 : 76, room / sum));
+    const widest = isNarrow ? 36 : this.subject.widestLane;
+    this.laneWidth = Math.max(isNarrow ? 17 : 26, Math.min(widest, room / sum));
     let x = this.timeX + 6;
     this.lanesX = weights.map((weight, lane) => {
       x += before[lane];
@@ -118,8 +123,8 @@ class Chart {
     });
     this.lanes = weights.length;
     this.textX = x + 10;
-    this.font = `${isNarrow ? 11.5 : 12.5}px ${UI_FONT}`;
-    this.smallFont = `600 10px ${UI_FONT}`;
+    this.font = `${isNarrow ? 12 : 13}px ${UI_FONT}`;
+    this.smallFont = `600 12px ${UI_FONT}`;
     this.hatch = hatch(this.context);
     drawHeads(this);
     if (!this.width) return;

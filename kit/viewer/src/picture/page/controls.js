@@ -1,5 +1,5 @@
-/* The controls above the chart: the filters for kinds of events, the time window, the search and
- * the names of the lanes. Also the keyboard shortcuts. */
+/* The controls behind the button "More": the filters for kinds of events and for lanes, and the
+ * help. Also the keyboard shortcuts, which work while those are hidden. */
 
 /** If there are more heartbeats than this, they are hidden at first. */
 const FEW_HEARTBEATS = 60;
@@ -9,13 +9,14 @@ const KEYS = [
   ["[  ]", "slower, faster"],
   ["Home, End", "go to the start, or to the end"],
   ["↓ ↑ or → ←", "next event, previous event"],
-  ["n  p", "next or previous violation, wrong transition, crash or new leader"],
+  ["n  p", "next or previous violation, cause, crash or new leader"],
   ["x", "go to the failure"],
   ["Enter, click", "highlight what led to this event"],
   ["Esc", "clear the highlighting"],
   ["f", "hide or show events that did not lead here"],
   ["+  −  0", "zoom in, zoom out, show everything"],
   ["h", "hide or show heartbeats"],
+  ["m", "show or hide the filters, the search and the whole run"],
   ["/", "search; Enter goes to the next match"],
 ];
 
@@ -61,8 +62,7 @@ function drawHeads(chart) {
   const heads = chart.lanesX.map((x, lane) => {
     const name = subject.laneName(lane);
     const isHidden = chart.hiddenLanes.has(lane);
-    const fits = name.length * 7 <= chart.weights[lane] * chart.laneWidth + 4 || !name;
-    const short = subject.shortName?.(lane) ?? (fits ? name : name[0]);
+    const short = subject.shortName?.(lane) ?? shortened(name, chart, lane);
     const head = element("button", isHidden ? "hidden" : "", short);
     head.type = "button";
     head.style.left = `${x}px`;
@@ -80,6 +80,13 @@ function drawHeads(chart) {
   chart.heads.replaceChildren(...subject.groupHeads?.(chart) ?? [], ...heads);
 }
 
+/** As much of a lane's name as fits above it: "A (S1)", "S1" or "S". */
+function shortened(name, { context, weights, laneWidth }, lane) {
+  context.font = `600 13px ${UI_FONT}`;
+  const fits = (text) => context.measureText(text).width <= weights[lane] * laneWidth;
+  return [name, name.replace(/.* \(?|\)/g, "")].find(fits) ?? name.slice(0, 1);
+}
+
 /** Keyboard shortcuts, which work unless the focus is in a field. */
 function listenToKeys(page) {
   const keys = {
@@ -90,13 +97,19 @@ function listenToKeys(page) {
     PageDown: () => page.view.chart.scrollBy(page.view.chart.height * 0.8),
     PageUp: () => page.view.chart.scrollBy(-page.view.chart.height * 0.8),
     Home: () => page.view.rewind(), End: () => page.view.go(page.view.subject.count - 1),
-    n: () => page.view.stop(1), p: () => page.view.stop(-1), x: () => page.view.toFailure(),
+    n: () => page.view.stop(1), p: () => page.view.stop(-1),
+    x: () => page.view.moveTo(page.view.failure),
     Enter: () => page.view.choose(page.view.chart.cursor), Escape: () => page.view.choose(null),
     f: () => page.byId("fold").click(),
     h: () => page.byId("kinds").querySelector("[data-kinds=h]")?.click(),
     "+": () => page.view.chart.zoomBy(1.3), "=": () => page.view.chart.zoomBy(1.3),
     "-": () => page.view.chart.zoomBy(1 / 1.3), 0: () => page.view.chart.zoomBy(0),
-    "/": () => page.byId("search").focus(), "?": () => page.byId("help").showModal(),
+    m: () => page.byId("more").click(),
+    "/": () => {
+      page.showMore(true);
+      page.byId("search").focus();
+    },
+    "?": () => page.byId("help").showModal(),
   };
   document.addEventListener("keydown", (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey || page.byId("help").open) return;
@@ -106,8 +119,8 @@ function listenToKeys(page) {
       return;
     }
     if (["Enter", " "].includes(event.key) && event.target.matches("button")) return;
-    // These keys scroll the report.
-    if (event.target.id === "report" && /^(Arrow|Page)/.test(event.key)) return;
+    // These keys belong to the diagnosis.
+    if (event.target.id === "diagnosis" && /^(Arrow(Up|Down)|Page)/.test(event.key)) return;
     const act = keys[event.key];
     if (!act) return;
     event.preventDefault();
@@ -129,12 +142,12 @@ down, and pale while it is disconnected."),
 line."),
       says("A tick on the left of a column marks a higher commit index, and one on the right an \
 applied entry."),
-      says("A diamond is a transition: a change of the state that your view shows. A red \
-one is the report's wrong transition."),
+      says("A diamond is a transition: a change of the state that your view shows. Red marks the \
+cause: a wrong transition, a wrong result, or the pause of a race from its line 1 to its line 2."),
       says("In the ring, an arc is what is left of an election timeout. Requests are round, and \
 replies square: V RequestVote, E AppendEntries, S a snapshot, C a client, M any other. \
 Small ones are heartbeats. A bar across a link stops the calls of the server next to it."),
       says("In the table, a dashed entry is not known to be committed."),
-      says("Click a server's name to hide it.")));
+      says("While the filters are shown, a click on a server's name hides it.")));
   page.byId("help-button").onclick = () => page.byId("help").showModal();
 }

@@ -19,9 +19,6 @@ Object.assign(Run.prototype, {
   /** These lanes are narrower than those of a single cluster, because there are many. */
   serverWeight: 0.7,
 
-  /** Clerks and groups retry all the time, which would cover the lines of the shards. */
-  drawsSqueezed: false,
-
   /** The group whose first lane this is. */
   groupAt(lane) { return this.groups.find(({ first }) => first + FIRST_SERVER_LANE === lane); },
 
@@ -116,18 +113,14 @@ Object.assign(Run.prototype, {
   },
 });
 
-/** The numbers of the shards above their lines, and the word "shards" above these. */
+/** The range of the shards' numbers, above their lines. */
 function shardHeads(chart, group) {
   const run = chart.subject;
   if (!run.holdsOf(group).length) return [];
-  const { count } = run.data.shards;
-  const head = (className, text, shard) => {
-    const made = element("span", className, text);
-    made.style.left = `${run.shardX(chart, group.place, shard)}px`;
-    return made;
-  };
-  const numbers = Array.from({ length: count }, (_, shard) => head("shard", `${shard}`, shard));
-  return [head("shard word", "shards", (count - 1) / 2), ...numbers];
+  const last = run.data.shards.count - 1;
+  const head = element("span", "shard", `shard 0–${last}`);
+  head.style.left = `${run.shardX(chart, group.place, last / 2) - 6}px`;
+  return [head];
 }
 
 /** The shards of a group, and the rows at which it adopts another configuration. */
@@ -157,10 +150,10 @@ function drawNumber(chart, number, end, y) {
   context.textAlign = "center";
   context.textBaseline = "middle";
   const width = context.measureText(`${number}`).width + 5;
-  if (!chart.claim(end - width, y, width, 13)) return;
+  if (!chart.claim(end - width, y, width)) return;
   context.fillStyle = colors.soft;
   context.beginPath();
-  context.roundRect(end - width, y - 6.5, width, 13, 3);
+  context.roundRect(end - width, y - 7, width, 14, 3);
   context.fill();
   context.fillStyle = colors.page;
   context.fillText(`${number}`, end - width / 2, y + 0.5);

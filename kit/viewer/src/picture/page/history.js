@@ -3,7 +3,12 @@
  * the operations. The first operation that does not fit into this order is red. An `unordered`
  * history has no line, and all operations that prove its fault are red. */
 
+/** The room at the left of a bar, for the number of its operation in the order. */
+const NUMBER_PIXELS = 26;
+
 class History {
+  widestLane = 210;
+
   /** Each key has its own order. A key without a valid order is shown first. */
   constructor(data, key = data.key ?? data.operations[0]?.key ?? null) {
     this.data = data;
@@ -45,9 +50,13 @@ class History {
     return `${client} ${operation.says}${operation.return === null ? " (never returned)" : ""}`;
   }
 
+  label(row) { return this.text(row); }
+  isCause(row) { return this.kind(row) === "x"; }
+  textRoom(width) { return Math.min(300, width * 0.3); }
+
   clock(row, isShort) {
     if (this.data.unit === "line") return `${this.times[row]}`;
-    return this.times[row].toFixed(isShort || page.lesson ? 3 : 4);
+    return this.times[row].toFixed(isShort || page.isLesson ? 3 : 4);
   }
 
   isStop(row) { return this.stops.includes(row); }
@@ -55,51 +64,86 @@ class History {
   laneWeights(hidden) {
     return [0.3, ...this.clients.map((_, at) => (hidden.has(at + 1) ? 0.3 : 1))];
   }
-  laneName(lane) { return lane ? `${this.clients[lane - 1]}` : ""; }
+  laneName(lane) { return lane ? `client ${this.clients[lane - 1]}` : ""; }
 
   draw(chart) {
     const isInView = ({ first, last }) => first <= chart.last && last >= chart.first;
-    for (const operation of this.operations.filter(isInView)) this.drawBar(chart, operation);
+    const inView = this.operations.filter(isInView);
+    for (const operation of inView) this.drawBar(chart, operation);
     this.drawOrder(chart);
+    for (const operation of inView) this.writeInBar(chart, operation);
+  }
+
+  boxOf(chart, { first, last }) {
+    const width = Math.max(8, chart.laneWidth * chart.weights[this.lane(first)] - 8);
+    const reach = Math.min(9, chart.zoom * 0.45);
+    const top = chart.middle(first) - reach;
+    const left = chart.x(this.lane(first)) - width / 2;
+    return { left, top, width, height: Math.max(3, chart.middle(last) + reach - top) };
   }
 
   drawBar(chart, operation) {
     const { context } = chart;
-    const x = chart.x(this.lane(operation.first));
-    const width = Math.min(18, chart.laneWidth - 6);
-    const [top, end] = [chart.middle(operation.first) - 4, chart.middle(operation.last) + 4];
-    const isPlaced = operation.place !== null;
-    context.fillStyle = operation.stuck ? colors.bad : isPlaced ? colors.terms[0] : colors.faint;
-    context.globalAlpha = operation.stuck ? 1 : isPlaced ? 0.35 : 0.5;
+    const { left, top, width, height } = this.boxOf(chart, operation);
+    const color = operation.place === null ? colors.faint : colors.terms[0];
+    context.fillStyle = context.strokeStyle = operation.stuck ? colors.bad : color;
+    context.lineWidth = operation.stuck ? 2.5 : 1;
     context.beginPath();
-    context.roundRect(x - width / 2, top, width, Math.max(3, end - top), 4);
+    context.roundRect(left, top, width, height, 4);
+    context.stroke();
+    context.globalAlpha = 0.15;
     context.fill();
     context.globalAlpha = 1;
+  }
+
+  /** Writes an operation into the visible part of its bar, if all of it fits. */
+  writeInBar(chart, operation) {
+    const { context } = chart;
+    const { left, top, width, height } = this.boxOf(chart, operation);
+    const room = width - NUMBER_PIXELS - 2;
+    if (room < LEAST_TEXT_PIXELS) return;
+    const lines = chart.rowLabels.wrapped(operation.says, room);
+    const first = Math.max(0, top);
+    if (first + lines.length * TEXT_PIXELS > top + height) return;
+    context.font = chart.font;
+    context.textAlign = "left";
+    context.textBaseline = "middle";
+    context.fillStyle = colors.ink;
+    lines.forEach((line, at) =>
+      context.fillText(line, left + NUMBER_PIXELS, first + 10 + at * TEXT_PIXELS));
   }
 
   /** The order, as a line through the moments at which the operations took effect. */
   drawOrder(chart) {
     const { context } = chart;
-    const point = ({ operation, row }) =>
-      [chart.x(this.lane(operation.first)), chart.middle(row)];
+    const point = ({ operation, row }) => {
+      const { left, width } = this.boxOf(chart, operation);
+      return [left + Math.min(width, NUMBER_PIXELS) / 2, chart.middle(row)];
+    };
     // Include a few operations beyond the edges, so that the line does not end at the edge.
     const [first, last] = [chart.first - 50, chart.last + 50];
     const inView = this.order.filter(({ row }) => row >= first && row <= last);
     context.strokeStyle = colors.terms[0];
-    context.lineWidth = 1.5;
+    context.lineWidth = 1;
+    context.globalAlpha = 0.5;
     context.beginPath();
     for (const placed of inView) context.lineTo(...point(placed));
     context.stroke();
+    context.globalAlpha = 1;
     context.font = chart.smallFont;
     context.textAlign = "center";
     context.textBaseline = "middle";
     for (const placed of inView) {
       const [x, y] = point(placed);
       context.fillStyle = colors.terms[0];
-      circle(context, x, y, chart.zoom > 12 ? 8 : 2.5);
+      const number = `${placed.operation.place + 1}`;
+      const width = Math.max(18, context.measureText(number).width + 4);
+      const hasNumber = chart.zoom > 16 && chart.claim(x - width / 2, y, width);
+      circle(context, x, y, 2.5);
+      if (hasNumber) context.roundRect(x - width / 2, y - 8, width, 16, 8);
       context.fill();
       context.fillStyle = colors.page;
-      if (chart.zoom > 12) context.fillText(`${placed.operation.place + 1}`, x, y + 0.5);
+      if (hasNumber) context.fillText(number, x, y + 0.5);
     }
   }
 
@@ -130,7 +174,7 @@ function showOperation(panel, history, row) {
   const { operation, says } = history.events[row];
   if (!operation) return panel.replaceChildren(element("p", "text", says));
   const unit = history.data.unit === "line" ? "line " : "";
-  const time = (at) => (page.lesson ? at.toFixed(3) : at);
+  const time = (at) => (page.isLesson ? at.toFixed(3) : at);
   const times = operation.return === null
     ? `called at ${unit}${time(operation.call)}, never returned`
     : `${unit}${time(operation.call)} to ${time(operation.return)}`;
@@ -138,7 +182,7 @@ function showOperation(panel, history, row) {
     : element("p", "", "Value afterwards: ", element("code", "", operation.state));
   panel.replaceChildren(
     element("p", "about", `client ${operation.client} · ${times}`),
-    element("p", operation.stuck ? "text bad" : "text", operation.says),
+    element("p", "text", operation.says),
     element("p", "", describePlace(operation, history.data.unordered)),
     ...(state ? [state] : []));
 }

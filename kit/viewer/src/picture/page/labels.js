@@ -29,17 +29,15 @@ class RowLabels {
     if (this.room < LEAST_TEXT_PIXELS) return [];
     const { subject } = this;
     const comment = subject.commentAt?.(row);
-    const lines = this.wrapped(subject.text(row) + (comment ? `  # ${comment}` : ""));
-    const isInTitle = subject.states && row === subject.count - 1 && subject.kind(row) === "x";
-    return isInTitle && lines.length > 3 ? this.wrapped("the test fails: see the top") : lines;
+    return this.wrapped(subject.label(row) + (comment ? `  # ${comment}` : ""));
   }
 
-  wrapped(text) {
+  wrapped(text, room = this.room) {
     const lines = [""];
     let used = 0;
     for (const word of text.split(" ")) {
-      for (const piece of this.width(word) > this.room - INDENT_PIXELS ? word : [word]) {
-        if (used + this.width(piece) > this.room) {
+      for (const piece of this.width(word) > room - INDENT_PIXELS ? word : [word]) {
+        if (used + this.width(piece) > room) {
           if (lines.length === MOST_LINES) return [...lines, "…"];
           lines.push("");
           used = INDENT_PIXELS;

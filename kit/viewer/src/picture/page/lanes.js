@@ -3,7 +3,6 @@
  * disconnected. Ticks show where the commit index (left) and the applied index (right) grow. */
 
 const BAND_WIDTHS = [5, 10, 16];
-const ROLE_WORDS = ["", "candidate", "leader"];
 
 /** The test's and the clients' lanes are a thin line. */
 function drawLine(chart, lane) {
@@ -60,7 +59,7 @@ function drawTicks(chart, changes, x, length, color) {
     if (changes[at][0] > chart.last) break;
     const y = Math.round(chart.middle(changes[at][0])) + 0.5;
     if (y - drawn < 2 || !changes[at][1]) continue;
-    if (!chart.subject.drawsSqueezed && isSqueezed(chart, changes[at][0])) continue;
+    if (isFolded(chart, changes[at][0])) continue;
     drawn = y;
     context.moveTo(x, y);
     context.lineTo(x + length, y);
@@ -68,13 +67,14 @@ function drawTicks(chart, changes, x, length, color) {
   context.stroke();
 }
 
-/** The term and the role, beside each band that has room for the text. */
+/** The term, beside each band that has room for the text. */
 function drawBandLabels(chart, server) {
   const { subject: run, context } = chart;
   const { bands } = run.states[server];
   const x = chart.x(server + FIRST_SERVER_LANE);
   context.font = chart.smallFont;
   context.textAlign = "left";
+  context.textBaseline = "middle";
   // The text of the rows begins beside the last lane.
   const room = Math.min(laneRoom(chart), chart.textX - x);
   let before = null;
@@ -82,7 +82,7 @@ function drawBandLabels(chart, server) {
     const [row, band] = bands[at];
     if (row > chart.last) break;
     const end = at + 1 < bands.length ? chart.top(bands[at + 1][0]) : chart.top(run.count);
-    const y = Math.max(chart.top(row) + 7, 8);
+    const y = Math.max(chart.top(row) + 8, 9);
     const words = bandWords(band, room);
     if (end - y < 8 || words === before || !hasRoom(chart, band)) continue;
     before = words;
@@ -97,10 +97,9 @@ function hasRoom(chart, band) {
 }
 
 function bandWords(band, room) {
-  if (!band.up) return room > 52 ? "crashed" : "✕";
+  if (!band.up) return room > 72 ? "crashed" : "✕";
   if (!band.term) return "";
-  const role = ROLE_WORDS[band.role];
-  return room > 62 && role ? `t${band.term} ${role}` : `t${band.term}`;
+  return `t${band.term}`;
 }
 
 /** What the test says about the network, as a bar on the test's lane while it lasts. */
@@ -116,10 +115,11 @@ function drawNetwork(chart) {
     context.fillStyle = colors.soft;
     context.fillRect(x - 14, top, 2, end - top);
     context.save();
-    context.translate(x - 7, Math.max(top, 0) + 6);
+    context.translate(x - 5, Math.max(top, 0) + 6);
     context.rotate(Math.PI / 2);
     context.font = chart.smallFont;
     context.textAlign = "left";
+    context.textBaseline = "middle";
     if (end - Math.max(top, 0) > context.measureText(name).width + 6) context.fillText(name, 0, 0);
     context.restore();
   }

@@ -7,23 +7,14 @@ function simplify({ runs, history }) {
   for (const run of runs) {
     const start = run.film.scenes[0]?.[0] ?? 0;
     run.kinds = run.kinds.slice(0, start).replace(START_UP_KINDS, "b") + run.kinds.slice(start);
-    run.words = run.words.map(withShortNumbers).map(withFoldedGuesses);
+    run.words = run.words.map(withRoundTimes);
     if (run.groups) replaceLetters(run);
   }
-  if (history?.reason) history.reason = withShortNumbers(history.reason);
+  if (history?.reason) history.reason = withRoundTimes(history.reason);
 }
 
-/** Rounds times, and keeps the last digits of a clerk's random id, as the report does. */
-function withShortNumbers(text) {
-  return text
-    .replace(/\b(\d+\.\d{4,}) ms\b/g, (_, time) => `${(time / 1000).toFixed(3)} s`)
-    .replace(/\b\d{8,}(\d{4})\b/g, "..$1");
-}
-
-/** Moves guessed source lines to a second line, which shows only if the row is selected. */
-function withFoldedGuesses(text) {
-  const plain = text.replace(/ +\S+\.rs:\d+ \(guess\)/g, "");
-  return plain === text ? text : `${plain}\n${text}`;
+function withRoundTimes(text) {
+  return text.replace(/\b(\d+\.\d{4,}) ms\b/g, (_, time) => `${(time / 1000).toFixed(3)} s`);
 }
 
 /** With several groups, the letters pass from one group to another, and C is also the name of a

@@ -1,5 +1,8 @@
 /* Reads the data, shows it, and keeps the parts of the page in step. */
 
+/** A history and its events measure the same moment a little apart. */
+const SAME_SECONDS = 1e-5;
+
 const page = {
   byId: (id) => document.getElementById(id),
 
@@ -7,34 +10,31 @@ const page = {
     readColors();
     const data = JSON.parse(this.byId("data").textContent);
     this.data = data;
-    const isLesson = data.commentary.lesson && data.runs[0]?.film.scenes.length;
-    if (isLesson) simplify(data);
+    const { commentary } = data;
+    this.isLesson = commentary.is_lesson && data.runs[0]?.film.scenes.length > 0;
+    if (this.isLesson) simplify(data);
     if (isFilm(data)) nameByLetters(data);
     document.body.classList.toggle("film", isFilm(data));
     const runs = data.runs.map((run) => new Run(run));
     const [run] = runs;
-    const { commentary } = data;
+    run?.findMoments(data);
     for (const each of runs) each.comments = commentary.comments;
     document.body.classList.toggle("empty", !run?.count && !data.history);
     this.byId("test").textContent = commentary.name ?? run?.data.test ?? "A history of operations";
     this.byId("warning").textContent = commentary.warning;
     this.byId("about").textContent = run ? aboutRun(run, commentary.has_passed) : "";
-    this.byId("failure").textContent = headline(data, run);
-    this.hasFailed = Boolean(data.failure || data.history?.reason);
-    this.byId("failure").classList.toggle("passed", !this.hasFailed);
+    this.hasFailed = !commentary.has_passed
+      && Boolean(commentary.diagnosis || data.failure || data.history?.reason);
+    showDiagnosis(this, run, headline(data, run));
     this.byId("notices").replaceChildren(...data.notices.map((it) => element("li", "", it)));
     this.map = new RunMap(this.byId("map"));
     this.views = viewsOf(data, runs, this);
     if (run?.count) this.player = new Player(this.views[0].views[0], this);
-    if (isLesson) this.lesson = new Lesson(this, run);
-    showReport(this, run);
-    showMoments(this, run);
     showHelp(this);
     this.showTabs();
     this.listen();
     listenToKeys(this);
     this.open(0);
-    this.lesson?.begin();
     performance.mark("drawn");
   },
 
@@ -66,26 +66,37 @@ const page = {
     for (const view of shown.views) {
       if (view.isOpen) continue;
       view.isOpen = true;
-      view.begin((this.hasFailed && !this.data.commentary.harm) || !view.subject.states);
+      view.begin(this.hasFailed || !view.subject.states);
     }
     this.show(this.view);
   },
 
-  /** Shows a row in the timeline, the ring and the tables, and highlights what led to it. */
+  /** Moves every view to the moment of a row of the timeline. */
   goTo(row) {
-    this.open(0);
-    this.view.choose(row);
-    this.view.chart.reveal(row, 0.6);
+    const [{ subject: run }] = this.views[0].views;
+    for (const view of this.views.flatMap(({ views }) => views)) {
+      const { times, count } = view.subject;
+      const atThatTime = Math.min(count - 1, lowerBound(times, run.times[row] - SAME_SECONDS));
+      view.opens = view.subject === run ? row : atThatTime;
+      if (view.isOpen) view.moveTo(view.opens);
+    }
+  },
+
+  showMore(isShown) {
+    document.body.classList.toggle("more", isShown);
+    this.byId("more").ariaExpanded = isShown;
+    for (const { chart } of this.views.flatMap(({ views }) => views)) chart.heads.inert = !isShown;
   },
 
   /** Updates the panel for the cursor of a view. */
   show(view) {
     const { subject, chart } = view;
-    if (!subject.count) return;
+    if (!subject.count || !this.shown.views.includes(view)) return;
     if (this.shown.views.length > 1) return this.showBoth();
     if (!subject.states) {
       showOperation(this.byId("event"), subject, chart.cursor);
-      this.byId("state").replaceChildren(element("p", "", subject.data.reason ?? ""));
+      const isStated = this.byId("failure").textContent.includes(subject.data.reason);
+      this.byId("state").replaceChildren(element("p", "", isStated ? "" : subject.data.reason));
       return;
     }
     this.showRow(view);
@@ -128,6 +139,7 @@ const page = {
 
   listen() {
     const each = (act) => this.shown.views.forEach(act);
+    this.byId("more").onclick = () => this.showMore(!document.body.classList.contains("more"));
     const fold = this.byId("fold");
     fold.onclick = () => {
       const folds = fold.getAttribute("aria-pressed") !== "true";
@@ -175,6 +187,7 @@ function aboutRun(run, hasPassed) {
 }
 
 function headline(data, run) {
+  if (data.commentary.diagnosis) return data.commentary.diagnosis.headline;
   if (data.failure) return data.failure.split("\n", 1)[0];
   if (data.commentary.has_passed) return data.commentary.comments[0] || "This run passed.";
   if (data.history) return data.history.reason ?? `The history is ${data.history.verdict}.`;
@@ -187,8 +200,7 @@ function viewsOf(data, runs, page) {
   const views = [];
   if (runs.length) {
     const view = new View(runs[0], page);
-    view.opens = data.opens ?? undefined;
-    view.story = storyRows(data.commentary, runs[0]);
+    view.story = storyRows(data.commentary.diagnosis, runs[0]);
     views.push({ name: "Timeline", views: [view] });
   }
   if (runs.length > 1) {

@@ -79,8 +79,6 @@ Run.prototype.drawMap = function drawMap(map) {
   });
   context.globalAlpha = 1;
   context.fillStyle = colors.bad;
-  for (const row of this.stops) {
-    if (this.kind(row) === "w") diamond(context, width / 2, Math.min(height - 7, map.y(row)), 7);
-    if (this.kind(row) === "x") context.fillRect(0, Math.min(height - 2, map.y(row) - 1), width, 2);
-  }
+  const y = (row) => Math.min(height - 7, map.y(row));
+  for (const row of this.causeRows) diamond(context, width / 2, y(row), 7);
 };

@@ -19,22 +19,21 @@ const MOST_ARROWS = 1500;
 /** If more messages than this are in view, they are plain lines. */
 const FEW_ARROWS = 250;
 
-/** Whether a row is one of many folded ones that share a few pixels. */
-function isSqueezed(chart, row) { return chart.rows.heights[row] < FOLDED / 4; }
+/** Nothing is drawn for a folded row, so that the highlighted ones stand out. */
+function isFolded(chart, row) { return chart.rows.heights[row] <= FOLDED; }
 
 /** The messages in view: those that led to the selected event, and the others. If there are too
  * many others, they are returned separately, and only their density is drawn. */
 function messagesInView(chart) {
-  const [lit, plain, dense] = [[], [], []];
+  const [lit, plain] = [[], []];
   for (const arrow of chart.subject.arrowsBetween(chart.first, chart.last)) {
     if (chart.isLit(arrow.from) && (arrow.open || chart.isLit(arrow.to))) lit.push(arrow);
     else if (chart.shows(arrow.from) && chart.showsLane(arrow.toLane)) {
-      if (!isSqueezed(chart, arrow.from)) plain.push(arrow);
-      else if (chart.subject.drawsSqueezed) dense.push(arrow);
+      if (!isFolded(chart, arrow.from)) plain.push(arrow);
     }
   }
   const areMany = plain.length > MOST_ARROWS;
-  return { lit, plain: areMany ? [] : plain, dense: areMany ? dense.concat(plain) : dense };
+  return { lit, plain: areMany ? [] : plain, dense: areMany ? plain : [] };
 }
 
 /** The messages that are not highlighted. If nothing is highlighted, they have their colours.

@@ -3,6 +3,9 @@
 /** How important the text of a row is, if there is no room for all. */
 const LEVEL = { time: 0, plain: 1, step: 2, lit: 3, cursor: 4, violation: 5 };
 
+/** The kinds of rows that are never folded: the wrong step, a pause and a violation. */
+const ALWAYS_SHOWN = "wzx";
+
 /** If the rows are too low for text, only the time is shown, at this interval. */
 const TIME_PIXELS = 75;
 
@@ -63,7 +66,7 @@ function levelOf(chart, row) {
   const isLit = chart.isLit(row);
   if (!isLit && !chart.shows(row)) return 0;
   const kind = chart.subject.kind(row);
-  if (kind === "x" || kind === "w") return LEVEL.violation;
+  if (ALWAYS_SHOWN.includes(kind)) return LEVEL.violation;
   if (isLit) return LEVEL.lit;
   return "tkfug".includes(kind) || chart.subject.isStop(row) ? LEVEL.step : LEVEL.plain;
 }
@@ -77,12 +80,11 @@ function paintRow(chart, { row, y, level, reach }, before) {
   context.font = chart.font;
   context.fillStyle = colors.soft;
   context.textAlign = "right";
-  const time = subject.clock(row, chart.timeX < 50);
+  const time = subject.clock(row, chart.isNarrow);
   if (time !== before) context.fillText(time, chart.timeX - 6, y + 0.5);
   if (level === LEVEL.time) return time;
   context.textAlign = "left";
-  const isWrong = row === subject.service?.wrong?.returned;
-  context.fillStyle = isWrong ? colors.bad : wordColor(subject.kind(row), isBright);
+  context.fillStyle = subject.isCause(row) ? colors.bad : wordColor(subject.kind(row), isBright);
   chart.rowLabels.lines(row).forEach((line, at) => {
     const x = chart.textX + (at ? INDENT_PIXELS : 0);
     context.fillText(line, x, y - reach + at * TEXT_PIXELS + 0.5);
@@ -91,7 +93,7 @@ function paintRow(chart, { row, y, level, reach }, before) {
 }
 
 function wordColor(kind, isBright) {
-  if (kind === "x" || kind === "w") return colors.bad;
+  if (kind === "x") return colors.ink;
   if (!isBright) return colors.soft;
   if (kind === "k") return colors.good;
   return colors.ink;

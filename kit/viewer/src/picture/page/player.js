@@ -54,10 +54,10 @@ class Player {
 
   play() {
     const { view, film, page } = this;
-    const { isServiceScenario, service } = view.subject;
-    // The page has opened at the failure, but the reader has yet to see what the clients did.
+    const { data, service } = view.subject;
+    // The page has opened at the failure, but the reader has yet to see what the scenario does.
     const isAtOpening = view.chart.past && view.chart.cursor === view.openedAt;
-    if (isServiceScenario && isAtOpening) view.rewind();
+    if (data.film.scenes.length && isAtOpening) view.rewind();
     if (view.chart.past) view.choose(null);
     const story = film.positions[view.epilogue] ?? film.length;
     if (this.position === story || this.position >= film.length) view.rewind();

@@ -1,6 +1,6 @@
 /* The ring: the servers of one group at one moment, with their links and the messages in flight. */
 
-const RING = { x: 206, y: 126, across: 104, down: 84 };
+const RING = { x: 220, y: 126, across: 104, down: 84 };
 const SERVER_RADIUS = 20;
 const TIMER_RADIUS = 24;
 
@@ -29,8 +29,8 @@ function drawRing(svg, film, group, row, position) {
   const more = flights.length - MOST_FLIGHTS;
   const outside = run.groups.length > 1 ? "others" : "clients";
   svg.replaceChildren(
-    shape("text", { x: 410, y: 12, class: "left" }, `${time.toFixed(3)} s`),
-    shape("text", { x: 410, y: 26, class: "left" }, more > 0 ? `${more} more messages` : ""),
+    shape("text", { x: 438, y: 12, class: "left" }, `${time.toFixed(3)} s`),
+    shape("text", { x: 438, y: 228, class: "left" }, more > 0 ? `${more} more messages` : ""),
     shape("text", OUTSIDE, run.hasClients || run.groups.length > 1 ? outside : ""),
     ...linkShapes(servers, valueAt(run.data.film.cuts, row, [])),
     ...servers.map((server) => serverShape(server, film.timerLeft(server.number, time))),
@@ -91,9 +91,9 @@ function serverShape({ number, name, x, y, term, role, isAway, isPlain }, timerL
   const side = x < RING.x - 1 ? "left" : "right";
   const beside = (TIMER_RADIUS + 5) * (side === "left" ? -1 : 1);
   // The words of the top server stay above its links.
-  const top = y < RING.y - RING.down + 1 ? -26 : -8;
+  const top = y < RING.y - RING.down + 1 ? -28 : -8;
   const line = (kind, at, words) =>
-    shape("text", { class: `${kind} ${side}`, x: beside, y: top + 13 * at }, words);
+    shape("text", { class: `${kind} ${side}`, x: beside, y: top + 15 * at }, words);
   const made = shape("g",
     { class: `server ${role} ${termClass(term)}`, transform: `translate(${x},${y})` },
     shape("circle", { class: "body", r: SERVER_RADIUS }),
@@ -118,7 +118,7 @@ function serverShape({ number, name, x, y, term, role, isAway, isPlain }, timerL
 function messageShape({ arrow, share, isLost }, seat) {
   const way = prefersStillness() ? 0.3 : share;
   const letter = MESSAGE_LETTERS[arrow.kind] ?? "";
-  const r = letter ? 8 : 4;
+  const r = letter ? 9 : 4;
   const made = shape("g", {
     class: `message ${arrow.isReply ? "reply" : "request"} ${termClass(arrow.term)}`,
     transform: `translate(${along(seat(arrow.fromLane), seat(arrow.toLane), way, 5)})`,

@@ -7,10 +7,10 @@ const FOLDED = 0.14;
 
 /** The steps of the test and its faults explain the run, so they have room for their text even when
  * they are folded. */
-const FOLDED_STEP = 0.75;
+const FOLDED_STEP = 0.8;
 
 /** The most room that the folded rows between two full rows take, however many there are. */
-const MOST_FOLDED = 6;
+const MOST_FOLDED = 2.5;
 
 /** The gap where two runs begin to differ. */
 const BREAK = 1.2;

@@ -1,9 +1,11 @@
-/* A service as its clients see it at the cursor: their operations, the keys, the locks and the
- * owners of the shards. Only the page of a run with clients has this file. */
+/* A service as its clients see it at the cursor: their operations, the keys, the locks, the
+ * commands in the log and the owners of the shards. Only the page of a run with clients has
+ * this file. */
 
 const RECENT_OPERATIONS = 4;
 const MOST_CLIENTS = 8;
 const MOST_KEYS = 4;
+const MOST_COMMANDS = 5;
 
 class Service {
   constructor(run) {
@@ -19,10 +21,45 @@ class Service {
 
   tablesAt(row) {
     const called = this.operations.filter((operation) => operation.called <= row);
-    const clients = this.clientTable(called, row);
-    const contents = [...this.keyTable(called, row), ...this.lockTable(row)];
-    const tables = page.lesson ? [...contents, ...clients] : [...clients, ...contents];
-    return [...tables, ...this.ownerTable(row)];
+    return [
+      ...this.keyTable(called, row),
+      ...this.lockTable(row),
+      ...this.commandTable(row),
+      ...this.clientTable(called, row),
+      ...this.ownerTable(row),
+    ];
+  }
+
+  /** The committed commands that the diagnosis describes, or else the latest ones. */
+  commandTable(row) {
+    const committed = this.commands.filter((command) => command.committed <= row);
+    this.told ??= this.operationsOf(page.views[0].views[0].story);
+    const told = committed.filter(({ operation }) => this.told.has(this.operations[operation]));
+    const lines = (told.length ? told : committed).slice(-MOST_COMMANDS).map((command) => {
+      const { client, text } = this.operations[command.operation];
+      const first = committed.find(({ operation }) => operation === command.operation);
+      const again = first !== command
+        && element("b", "", `same operation as ${this.placeOf(first)}`);
+      const term = element("span", termClass(command.term), `t${command.term}`);
+      const cells = [this.placeOf(command), term, client, element("div", "", text, again)];
+      return tableLine(command.committed === row ? "changed" : "", cells);
+    });
+    if (!lines.length) return [];
+    const title = `Committed commands in the log (${lines.length} of ${committed.length})`;
+    return titledTable("commands", title, ["index", "term", "client", "command"], lines);
+  }
+
+  placeOf({ group, index }) {
+    const { groups } = this.run;
+    return groups.length > 1 ? `${index} in ${groups[group].name}` : `${index}`;
+  }
+
+  /** The operations that begin, end or send a request at these rows. */
+  operationsOf(rows) {
+    const firstRows = new Set(rows.flatMap((row) => [row, ...callOf(this.run, row).slice(0, 1)]));
+    const calls = new Set([...firstRows].flatMap((row) => [row, ...this.run.causes(row)]));
+    const isTold = ({ called, returned }) => calls.has(called) || firstRows.has(returned);
+    return new Set(this.operations.filter((it) => it.is_evidence || isTold(it)));
   }
 
   /** The latest operations, the last one of each client, and those that prove the failure. */
@@ -42,7 +79,7 @@ class Service {
     const line = tableLine(returned === row ? "changed" : "", [client, text, result || "done"]);
     line.classList.toggle("evidence", operation.is_evidence && this.wrong?.returned <= row);
     if (operation === this.wrong) {
-      line.classList.add("bad");
+      line.classList.add("wrong");
       line.lastChild.append(element("b", "", "✕ does not fit"));
     }
     return line;
@@ -71,7 +108,7 @@ class Service {
     const isWrong = last && last === this.wrong;
     const doubts = answers.slice(answers.indexOf(last) + 1);
     return element("div", "",
-      last ? element("b", isWrong ? "bad" : "", valueText(last)) : aside("not known yet"),
+      last ? element("b", isWrong ? "wrong" : "", valueText(last)) : aside("not known yet"),
       isWrong && sure.length > 1 && aside(`before: ${valueText(sure.at(-2))}`),
       last?.value.is_concurrent && last.value.version === null && aside("overlapped by a write"),
       ...doubts.map((answer) => aside(`or maybe ${valueText(answer)}`)));
@@ -108,7 +145,7 @@ class Service {
     const names = (clients) => clients.map((client) => `client ${client}`).join(", ") || "nobody";
     const lines = this.locksAt(row).map(({ name, holders, waiting }) => {
       const cells = [JSON.stringify(name), element("b", "", names(holders)), names(waiting)];
-      return tableLine(holders.length > 1 ? "bad" : "", cells);
+      return tableLine(holders.length > 1 ? "wrong damaged" : "", cells);
     });
     return lines.length ? titledTable("locks", "Locks", ["lock", "held by", "waiting"], lines) : [];
   }
@@ -147,7 +184,7 @@ function latestBy(operations, field) {
 function valueText({ value }) {
   const sum = value.pieces.join(" + ");
   // The values of a lesson are short enough to read as one string.
-  const pieces = page.lesson ? sum.replaceAll('" + "', "") : sum;
+  const pieces = page.isLesson ? sum.replaceAll('" + "', "") : sum;
   const text = `${value.lacks_start ? "… + " : ""}${pieces}`;
   return value.version === null ? text : `${text}, version ${value.version}`;
 }
@@ -166,5 +203,5 @@ function tableLine(className, cells, tag = "td") {
 function titledTable(className, title, heads, lines) {
   const head = element("thead", "", tableLine("", heads, "th"));
   const body = element("tbody", "", ...lines);
-  return [element("h2", "", title), element("table", className, head, body)];
+  return [element("div", className, element("h2", "", title), element("table", "", head, body))];
 }

@@ -4,10 +4,10 @@
 /** The largest number of columns for the logs. There are fewer if there is no room. */
 const MOST_COLUMNS = 9;
 /** The width of the other columns, and the width of a digit in an index. */
-const TABLE_PIXELS = 285;
-const DIGIT_PIXELS = 6;
+const TABLE_PIXELS = 300;
+const DIGIT_PIXELS = 8;
 /** What the letters of a scenario add to the names. */
-const LETTER_PIXELS = 24;
+const LETTER_PIXELS = 30;
 /** A film has a column for each entry, if the logs are at most this long. */
 const MOST_SINGLE_ENTRIES = 12;
 const ROLES = ["follower", "candidate", "leader"];
@@ -23,14 +23,12 @@ function element(tag, className, ...contents) {
 function showEvent(panel, run, row) {
   const about = [`${run.clock(row)} s`, `event ${run.numbers[row]}`, run.thread(row)];
   const [first, ...more] = run.whole(row).split("\n");
-  // The title of the page already shows this text.
-  const ending = page.data.commentary.harm ? "The harm" : "The failure";
-  const text = run.kind(row) === "x" && row === run.count - 1 ? ending : first;
-  const isBad = "xw".includes(run.kind(row)) || row === run.service?.wrong?.returned;
+  // A diagnosis has the further lines of a failure.
+  const hasMore = more.length && !(run.isStated(row) && page.data.commentary.diagnosis);
   panel.replaceChildren(
     element("p", "about", about.filter(Boolean).join(" · ")),
-    element("p", isBad ? "text bad" : "text", text),
-    more.length ? element("pre", "", more.join("\n")) : "");
+    element("p", run.isStated(row) ? "text stated" : "text", first),
+    hasMore ? element("pre", "", more.join("\n")) : "");
 }
 
 /** The table of the group `first` comes before the others. */
@@ -43,8 +41,8 @@ function showState(panel, run, row, first = run.groups[0]) {
   if (!groups.length) return panel.replaceChildren();
   panel.replaceChildren(
     ...run.shardsAt?.(row, at) ?? [],
-    element("h2", "", run.hasViews ? "State of the servers, from your view"
-      : "Known state of the servers", page.lesson?.legendAt(row)),
+    element("h2", "", run.hasViews ? "The servers" : "The servers, by their messages",
+      legendAt(run, row)),
     ...groups.map((group) => groupTable(run, group, row, at, width)));
 }
 
@@ -61,7 +59,7 @@ function groupTable(run, { name, first, count }, row, at, width) {
   for (const server of servers) {
     const line = serverRow(run, server, row, at, columns);
     if (!run.knowsApplied) line.lastChild.textContent = "–";
-    page.lesson?.markDamage(line, { run, server, row, columns });
+    markDamage(line, { run, server, row, columns });
     body.append(line);
     const books = leaderRow(run, run.states[server], row, at, columns.length + 4);
     if (books) body.append(books);

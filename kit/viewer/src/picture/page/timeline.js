@@ -11,15 +11,17 @@ Object.assign(Run.prototype, {
   /** The width of a server's lane, relative to the others. */
   serverWeight: 1,
 
-  /** Whether squeezed rows have their ticks, and the density of their messages. */
-  drawsSqueezed: true,
+  widestLane: 76,
+
+  /** The room for the text beside the lanes. */
+  textRoom(width) { return Math.min(440, width * 0.5); },
 
   isStop(row) {
     const at = lowerBound(this.stops, row);
     return this.stops[at] === row;
   },
 
-  clock(row, isShort) { return this.times[row].toFixed(isShort || page.lesson ? 3 : 4); },
+  clock(row, isShort) { return this.times[row].toFixed(isShort || page.isLesson ? 3 : 4); },
 
   /** The relative widths of the lanes. The clients have a lane only if there are any. */
   laneWeights(hidden) {
@@ -51,6 +53,7 @@ Object.assign(Run.prototype, {
     drawPlain(chart, plain);
     for (const arrow of lit) drawArrow(chart, arrow, true);
     drawMarks(chart);
+    drawPause(chart);
     for (const server of shown) drawBandLabels(chart, server);
   },
 });
@@ -59,11 +62,40 @@ Object.assign(Run.prototype, {
  * violation. */
 function drawViolations(chart) {
   const { context, subject: run } = chart;
-  context.fillStyle = colors.bad;
   for (const row of run.stops) {
     if (row < chart.first || row > chart.last || run.kind(row) !== "x") continue;
+    context.fillStyle = run.isCause(row) ? colors.bad : colors.soft;
     context.fillRect(chart.timeX, chart.middle(row) - 0.75, chart.textX - chart.timeX - 4, 1.5);
   }
+}
+
+/** A pause is a dashed line beside its server's lane, from a 1 to a 2. A diamond is what another
+ * thread did meanwhile. */
+function drawPause(chart) {
+  const { context, subject: run } = chart;
+  const { pause } = run;
+  if (!pause.length || !chart.showsLane(run.lane(pause[0]))) return;
+  const lane = chart.x(run.lane(pause[0]));
+  const x = lane - Math.min(19, laneRoom(chart) / 2);
+  const ends = [pause[0], pause.at(-1)].map((row) => chart.middle(row));
+  const color = run.isCause(pause[0]) ? colors.bad : colors.ink;
+  context.strokeStyle = context.fillStyle = color;
+  context.lineWidth = 3;
+  context.setLineDash([5, 3]);
+  stroke(context, x, Math.max(-9, ends[0]), x, Math.min(chart.height + 9, ends[1]), 0);
+  context.setLineDash([]);
+  for (const row of pause.slice(1, -1)) diamond(context, lane, chart.middle(row), 8);
+  context.font = chart.smallFont;
+  context.textAlign = "center";
+  context.textBaseline = "middle";
+  ends.forEach((y, at) => {
+    if (!chart.claim(x - 9, y, 18)) return;
+    context.fillStyle = color;
+    circle(context, x, y, 9);
+    context.fill();
+    context.fillStyle = colors.page;
+    context.fillText(`${at + 1}`, x, y + 0.5);
+  });
 }
 
 /** Draws what happens on a lane itself. */
@@ -72,7 +104,7 @@ const MARKS = {
   a: (context, x, y) => { circle(context, x, y, 2); context.fill(); },
   g: (context, x, y) => { circle(context, x, y, 3); context.fill(); },
   r: (context, x, y) => { diamond(context, x, y, 4); },
-  w: (context, x, y) => { context.fillStyle = colors.bad; diamond(context, x, y, 8); },
+  w: (context, x, y) => { diamond(context, x, y, 8); },
   l: (context, x, y) => { flag(context, x + 6, y - 4); },
   t: (context, x, y) => { circle(context, x, y, 3); context.fill(); },
   k: (context, x, y) => { tick(context, x, y, colors.good); },
@@ -92,9 +124,10 @@ function drawMarks(chart) {
     const isShown = chart.shows(row) || chart.isLit(row);
     if (!mark || !isShown || !chart.showsLane(run.lane(row))) continue;
     const isOfTest = "xktw".includes(run.kind(row));
-    if (chart.rowHeight(row) < 6 && !isOfTest) continue;
+    if (isFolded(chart, row) || (chart.rowHeight(row) < 6 && !isOfTest)) continue;
     const isBright = !chart.past || chart.isLit(row) || isOfTest;
     context.fillStyle = context.strokeStyle = isBright ? colors.ink : colors.faint;
+    if (run.isCause(row)) context.fillStyle = colors.bad;
     context.lineWidth = 1.3;
     mark(context, chart.x(run.lane(row)), chart.middle(row));
   }
@@ -132,7 +165,6 @@ function tick(context, x, y, color) {
 }
 
 function cross(context, x, y) {
-  context.fillStyle = colors.bad;
   circle(context, x, y, 7.5);
   context.fill();
   context.strokeStyle = colors.page;

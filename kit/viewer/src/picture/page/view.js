@@ -8,6 +8,8 @@ class View {
     this.hiddenKinds = new Set();
     this.window = [-Infinity, Infinity];
     this.folds = true;
+    /** The rows that the diagnosis describes. */
+    this.story = [];
     /** From this row on, a scenario that has passed only settles. */
     this.epilogue = Infinity;
     this.chart = new Chart(subject, {
@@ -24,6 +26,8 @@ class View {
     if (heartbeats > FEW_HEARTBEATS) this.hiddenKinds.add("h");
     this.hiddenKinds.add("p");
     this.hiddenKinds.add("b");
+    // Raft's log lines would bury the few operations of an experiment's clients.
+    if (page.isLesson && subject.service) this.hiddenKinds.add("l");
     // The scenario of a service is about its clients, so Raft's details begin hidden.
     if (subject.isServiceScenario) {
       for (const kind of subject.groups.length > 1 ? "hrdve" : "hrd") this.hiddenKinds.add(kind);
@@ -37,7 +41,7 @@ class View {
     for (let row = 0; row < subject.count; row += 1) {
       const time = subject.times[row];
       const isShown = !this.hiddenKinds.has(subject.kind(row)) && time >= from && time <= to
-        && !chart.hiddenLanes.has(subject.lane(row));
+        && !chart.hiddenLanes.has(subject.lane(row)) && !subject.echoes?.includes(row);
       chart.shown[row] = isShown ? 1 : 0;
     }
     this.lay(moves);
@@ -45,14 +49,16 @@ class View {
 
   lay(moves = true) {
     const { chart } = this;
-    const isFolded = chart.past && this.folds;
+    const hidesOthers = chart.past && this.folds;
     for (let row = 0; row < this.subject.count; row += 1) chart.levels[row] = levelOf(chart, row);
     chart.relay((row) => {
       if (chart.isLit(row) || row === chart.cursor) return 1;
       if (!chart.shows(row)) return 0;
       const isEpilogue = row > this.epilogue && this.folds;
-      if (!(isFolded || isEpilogue) || "wx".includes(this.subject.kind(row))) return 1;
-      return chart.levels[row] === LEVEL.step ? FOLDED_STEP : FOLDED;
+      if (!(hidesOthers || isEpilogue) || ALWAYS_SHOWN.includes(this.subject.kind(row))) return 1;
+      // The rows of a story should fit the screen together.
+      const isInStory = this.showsStory && row > this.story[0];
+      return chart.levels[row] === LEVEL.step && !isInStory ? FOLDED_STEP : FOLDED;
     }, chart.cursor, moves);
   }
 
@@ -92,6 +98,7 @@ class View {
   choose(row) {
     const { chart, subject } = this;
     if (row !== null) chart.cursor = row;
+    this.showsStory = false;
     chart.past = row === null || !subject.causes ? null : pastOf(subject, row);
     if (chart.past) {
       // A wrong step may show only in the reply to the request that it handles.
@@ -99,6 +106,8 @@ class View {
       for (const other of rows.flatMap((it) => callOf(subject, it))) {
         if (!chart.past.has(other)) chart.past.set(other, 1);
       }
+      const isStartUp = (other) => other !== row && subject.kind(other) === "b";
+      for (const other of [...chart.past.keys()].filter(isStartUp)) chart.past.delete(other);
       if (this === this.page.player?.view) this.page.player.selectGroupOf(row);
     }
     this.lay();
@@ -106,39 +115,46 @@ class View {
   }
 
   get failure() {
-    if (this.opens !== undefined && this.subject.kind(this.opens) !== "w") return this.opens;
     const last = this.subject.stops.findLast((row) => this.subject.kind(row) === "x");
-    return last ?? this.subject.count - 1;
+    return this.subject.harm ?? last ?? this.subject.count - 1;
   }
 
-  /** A failure opens at its cause. Any other run, and a film with a harm, opens at its start. */
-  begin(opensAtCause) {
+  /** A failure opens at its cause, and a film at its harm. A story without a cause opens at its
+   * last row, which may be long before the test gave up. */
+  get opening() {
+    const { subject, story } = this;
+    const cause = subject.causeRows?.at(-1) ?? this.failure;
+    if (Number.isInteger(subject.broken)) return subject.harm;
+    return subject.kind(cause) === "x" && story.length ? story.at(-1) : cause;
+  }
+
+  /** Any run that has not failed opens at its start. */
+  begin(hasFailed) {
     const { chart, subject } = this;
-    if (!opensAtCause) {
+    if (!hasFailed) {
       const { scenes } = subject.data.film;
-      if (!this.page.hasFailed) this.epilogue = scenes.find((scene) => !scene[1])?.[0] ?? Infinity;
+      this.epilogue = scenes.find((scene) => !scene[1])?.[0] ?? Infinity;
       chart.cursor = scenes[0]?.[0] ?? 0;
     }
     this.filter(false);
-    if (!opensAtCause) return;
-    if (this.story?.length) this.showStory();
-    else this.choose(this.opens ?? this.failure);
-    this.openedAt = chart.cursor;
-    chart.reveal(chart.cursor);
+    if (!hasFailed || !subject.count) return;
+    this.openedAt = this.opens ?? this.opening;
+    this.moveTo(this.openedAt);
   }
 
-  /** Goes to the end of the report's story, and highlights its rows with their calls. */
-  showStory() {
+  /** Goes to a row, and highlights the story if the row is a part of it, or else the row's past. */
+  moveTo(row) {
     const { chart, story, subject } = this;
-    this.choose(story.at(-1));
-    const rows = story.flatMap((row) => [row, ...callOf(subject, row)]);
-    chart.past = new Map(rows.map((row) => [row, row === chart.cursor ? 0 : 1]));
-    this.lay();
-  }
-
-  toFailure() {
-    this.choose(this.failure);
-    this.chart.reveal(this.failure);
+    this.choose(row);
+    const isWrongResult = row === subject.service?.wrong?.returned;
+    const isTold = story.includes(row) || subject.isCause(row) || isWrongResult;
+    if (story.length && isTold) {
+      const rows = [...story, row].flatMap((it) => [it, ...callOf(subject, it)]);
+      chart.past = new Map(rows.map((it) => [it, it === row ? 0 : 1]));
+      this.showsStory = true;
+      this.lay(false);
+    }
+    chart.reveal(row, row === story[0] ? 1 - OPENING_SHARE : OPENING_SHARE);
   }
 
   /** The rows whose text contains this string. */
