@@ -1,4 +1,4 @@
-//! The picture of an experiment: what it shows first, what it leaves out, and its line for the harm.
+//! The picture of an experiment: what it shows first, what it leaves out, and its harm.
 
 use super::{done, played, shown};
 use crate::browser::{Browser, LAPTOP, PHONE};

@@ -5,7 +5,6 @@ pub mod captions;
 
 use crate::exit::CommandError;
 use crate::language::language_of_user;
-use crate::report::diagnosis::Diagnosis;
 use crate::run::artifacts::REPORT_FILE;
 use crate::run::origin::Origin;
 use crate::text::printable_up_to;
@@ -13,6 +12,7 @@ use crate::{step_notes, user_files};
 use course::{Run, RunVerdict, Test, root};
 use std::fs;
 use std::path::{Path, PathBuf};
+use viewer::diagnosis::Diagnosis;
 use viewer::{Commentary, Picture};
 
 const MAX_COMMENT_CHARACTERS: usize = 600;
@@ -27,13 +27,13 @@ pub fn draw(
     folder: &Path,
     test: &Test,
     run: &Run,
-    diagnosis: &Diagnosis,
+    diagnosis: Diagnosis,
 ) -> Result<PathBuf, String> {
     let mut picture = Picture::read(folder)?;
     picture.commentary = commentary(Some(&Origin::current(test)), run);
-    picture.commentary.diagnosis = Some(diagnosis.for_page());
-    let notes = |trace| step_notes::for_picture(trace, None, Some(diagnosis), folder, root());
+    let notes = |trace| step_notes::for_picture(trace, None, Some(diagnosis.cause), folder, root());
     picture.notes = picture.trace.as_mut().and_then(notes);
+    picture.commentary.diagnosis = Some(diagnosis);
     write(picture, folder).map_err(|error| error.message)
 }
 

@@ -52,7 +52,8 @@ pub fn picture(course: &Course, path: &Path) -> Result<PathBuf, CommandError> {
         None => folder.is_dir().then(|| String::from("This run may be from other code")),
     };
     let beside = page_of(path).with_file_name("");
-    let notes = |trace| step_notes::for_picture(trace, None, diagnosis.as_ref(), &beside, &sources);
+    let cause = diagnosis.as_ref().map(|diagnosis| diagnosis.moment);
+    let notes = |trace| step_notes::for_picture(trace, None, cause, &beside, &sources);
     picture.notes = picture.trace.as_mut().and_then(notes);
     if let (Some(origin), Some(run)) = (&origin, &run)
         && origin.test.scenario.is_some()

@@ -1,7 +1,6 @@
 //! Tells the log and the picture which step is wrong, and guesses the line of each change.
 
 use crate::findings::run_in;
-use crate::report::diagnosis::Diagnosis;
 use course::SortedMap;
 use explain::{Observed, Solution};
 use std::cell::RefCell;
@@ -45,16 +44,16 @@ pub fn of(trace: &mut AnnotatedTrace, folder: &Path, sources: &Path) -> Option<R
     notes(trace, wrong, sources)
 }
 
-/// Like [`of`], but a step is wrong only if the diagnosis says so: after a race, correct code makes
-/// wrong steps. If a film plays the failed run on, the notes are for that film.
+/// Like [`of`], but a step is wrong only if it is the diagnosed `cause`: after a race, correct code
+/// makes wrong steps. If a film plays the failed run on, the notes are for that film.
 pub fn for_picture(
     failed: &mut AnnotatedTrace,
     film: Option<&mut AnnotatedTrace>,
-    diagnosis: Option<&Diagnosis>,
+    cause: Option<Moment>,
     folder: &Path,
     sources: &Path,
 ) -> Option<Rc<dyn StepNotes>> {
-    let is_blamed = diagnosis.is_none_or(|diagnosis| diagnosis.moment == Moment::WrongStep);
+    let is_blamed = cause.is_none_or(|cause| cause == Moment::WrongStep);
     let wrong = wrong_step(failed, folder).filter(|_| is_blamed);
     let Some(film) = film else { return notes(failed, wrong, sources) };
     if failed.states.is_empty() {

@@ -1,5 +1,5 @@
-//! Completes the picture of a scenario with the harm of its failure, and prints how it ends, because
-//! the terminal may have no browser.
+//! Completes the picture of a scenario with the harm of its failure, and prints how it ends,
+//! because the terminal may have no browser.
 
 use super::film::{self, Sequel};
 use crate::exit::{CommandError, Exit};
@@ -110,8 +110,8 @@ fn play_on(
     let (Some(failed), Some(folder)) = (failed, &run.files) else { return Ok(None) };
     match film::play_on(course, origin, folder, run, failed)? {
         Sequel::Harm(mut film, played_on) => {
-            picture.notes =
-                step_notes::for_picture(failed, Some(&mut film), Some(diagnosis), folder, root());
+            let cause = Some(diagnosis.moment);
+            picture.notes = step_notes::for_picture(failed, Some(&mut film), cause, folder, root());
             picture.trace = Some(*film);
             picture.commentary.rule_broken_at = Some(film::time_of_failure(run));
             return Ok(Some(*played_on));

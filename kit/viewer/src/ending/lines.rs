@@ -133,19 +133,25 @@ pub(super) fn event_lines(
         action = next;
         line = kind.map(|_| lines.len()).or(line);
         let routine_step = kind.and_then(routine);
-        let (at, text) = (event.at, text(event, trace, shown));
-        let number = event.number;
-        lines.push(EventLine {
+        let plain = EventLine::of(event, text(event, trace, shown), need);
+        lines.push(EventLine { led_to_failure, routine_step, ..plain });
+    }
+    lines
+}
+
+impl EventLine {
+    fn of(event: &Event, text: String, need: Need) -> EventLine {
+        let Event { number, at, .. } = *event;
+        EventLine {
             number,
             at,
             text,
             repeated: None,
-            led_to_failure,
-            routine_step,
+            led_to_failure: false,
+            routine_step: None,
             need,
-        });
+        }
     }
-    lines
 }
 
 fn routine(kind: StepKind) -> Option<Routine> {

@@ -49,8 +49,8 @@ fn a_page_holds_any_text() {
 #[test]
 fn a_wrong_operation_is_where_it_opens() {
     let opens = |evidence: &str| {
-        data(&picture(&format!("client 3 returned\nS1 restarted\n!! wrong {evidence}")))["wrong_result"]
-            .clone()
+        let steps = format!("client 3 returned\nS1 restarted\n!! wrong {evidence}");
+        data(&picture(&steps))["wrong_result"].clone()
     };
     assert_eq!(opens("[2,3]"), 2);
     assert_eq!(opens("[3,4]"), Value::Null);

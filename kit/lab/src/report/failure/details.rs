@@ -89,7 +89,7 @@ fn origin(failure: &Failure, diagnosis: &Diagnosis) -> Vec<Section> {
     // events has no picture, and `lab picture` says why.
     if is_long(&kept.join(file::NAME)) {
         files = files.with_text_to_copy(format!("{MAKE} picture FILE={}", typed(kept)));
-    } else if let Ok(page) = picture::draw(kept, failure.selected.test, run, diagnosis) {
+    } else if let Ok(page) = picture::draw(kept, failure.selected.test, run, diagnosis.for_page()) {
         files = files.with_text_to_copy(short(&page).display().to_string());
     }
     sections.push(files);

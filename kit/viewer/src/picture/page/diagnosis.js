@@ -53,7 +53,9 @@ function quoteElement({ place, code, label, is_cause: isCause }) {
 }
 
 function lineElement({ margin, text, moment }, className) {
-  const words = element("span", moment === "harm" ? "harm" : "", ...withCode(text));
+  // A line could break between the two characters of the terminal's arrow.
+  const arrows = text.replaceAll(" -> ", " → ");
+  const words = element("span", moment === "harm" ? "harm" : "", ...withCode(arrows));
   const label = margin ? element("span", "about", margin) : null;
   return element("div", `line ${className}`, label, words);
 }
