@@ -55,13 +55,15 @@ class Chart {
   shows(row) { return this.shown[row] === 1; }
   showsLane(lane) { return !this.hiddenLanes.has(lane); }
 
-  /** Where an arrow begins and ends. The arrow of a message that does not arrive ends halfway. */
+  /** Where an arrow begins and ends. The arrow of a message that does not arrive ends early. */
   ends(arrow) {
     const way = Math.sign(arrow.toLane - arrow.fromLane);
     const [x, y] = [this.x(arrow.fromLane) + way * arrow.fromEdge, this.middle(arrow.from)];
     const toX = this.x(arrow.toLane) - way * arrow.toEdge;
     if (!arrow.open) return [x, y, toX, this.middle(arrow.to)];
-    return [x, y, x + (toX - x) * 0.55, y + Math.min(12, Math.max(3, this.zoom * 0.5))];
+    // On the next lane, it would seem to have arrived there.
+    const length = Math.min(Math.abs(toX - x), this.laneWidth) * 0.55;
+    return [x, y, x + way * length, y + Math.min(12, Math.max(3, this.zoom * 0.5))];
   }
 
   /** Reserves a box for a label. Returns false if it would overlap an earlier one. */
