@@ -118,7 +118,9 @@ fn show_the_race(tree: &LearnerTree) -> Result<(), Problem> {
     let facts = ["two lines of `start`", "1. sent on a channel", "2. sent on a", "-> follower"];
     let is_shown = facts.iter().all(|fact| report.contains(fact));
     require(is_shown, "the report shows the two events, and the change between them", &report)?;
-    let page = tree.work_tree.make_output(&["picture", "LC_ALL=C"])?.stdout;
+    // Without the kept diagnosis, the picture must find the race by itself.
+    staff::work_tree::remove(&tree.work_tree.build.join("lab/latest/diagnosis.json"))?;
+    let page = tree.work_tree.make_output(&["picture", "OPTIMIZED=0", "LC_ALL=C"])?.stdout;
     let page = tree.work_tree.tree.join(String::from_utf8_lossy(&page).trim());
     let page = std::fs::read_to_string(page).unwrap_or_default();
     let is_drawn = page.contains("1. start sent on a channel, and paused for");

@@ -181,3 +181,11 @@ fn the_log_shows_an_append_that_a_retry_has_added_again() {
     assert_eq!(commands[first + 1], format!("{append}\nsame operation as 2"));
     done("commands", browser);
 }
+
+#[test]
+fn the_log_of_a_sharded_service_leaves_out_the_queries_of_its_clerks() {
+    let Some((_, mut browser)) = played("queries", "lesson-shard-retried-write") else { return };
+    let groups = "[...new Set(page.view.subject.service.commands.map((it) => it.group))].sort()";
+    assert_eq!(browser.value(groups), serde_json::json!([1, 2]), "group 0 is the controller");
+    done("queries", browser);
+}

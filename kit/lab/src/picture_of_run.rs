@@ -3,10 +3,11 @@
 mod film;
 mod scenario;
 
-use crate::arguments::TestArguments;
+use crate::arguments::ShownRun;
 use crate::diagnose::Inquiry;
 use crate::exit::{CommandError, Exit};
 use crate::findings::run_in;
+use crate::language::language_of_user;
 use crate::other_programs::Program;
 use crate::picture::{commentary, page_of, write};
 use crate::report::diagnosis::Diagnosis;
@@ -14,15 +15,17 @@ use crate::report::failure::{Failure, diagnose_without_code};
 use crate::run::origin::Origin;
 use crate::select::select;
 use crate::session::Session;
-use crate::{step_notes, user_files};
-use course::{Course, Mode, Run, RunVerdict, TestRequest, root};
+use crate::{shown_run, step_notes, user_files};
+use course::{Course, Run, RunVerdict, root};
+use explain::Language;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::slice::from_ref;
 use viewer::Picture;
 
 /// Draws a file or the folder of a run. Returns the path of the page.
-pub fn picture(course: &Course, path: &Path) -> Result<PathBuf, CommandError> {
+pub fn picture(course: &Course, shown: &ShownRun) -> Result<PathBuf, CommandError> {
+    let path = &shown_run::find(course, shown)?;
     if path == Path::new("-") {
         let problem = "a picture is written next to its file: save the input, and name that file";
         return Err(String::from(problem).into());
@@ -44,7 +47,7 @@ pub fn picture(course: &Course, path: &Path) -> Result<PathBuf, CommandError> {
     if let Some(run) = &run {
         picture.commentary = commentary(origin.as_ref(), run);
         if run.verdict != RunVerdict::Pass {
-            diagnosis = Some(diagnose(course, origin.as_ref(), folder, run)?);
+            diagnosis = Some(diagnose(course, shown, origin.as_ref(), folder, run)?);
         }
     }
     picture.commentary.warning = match &origin {
@@ -67,18 +70,20 @@ pub fn picture(course: &Course, path: &Path) -> Result<PathBuf, CommandError> {
 /// Returns the diagnosis that the terminal has shown for a run, or else would show.
 fn diagnose(
     course: &Course,
+    shown: &ShownRun,
     origin: Option<&Origin>,
     folder: &Path,
     run: &Run,
 ) -> Result<Diagnosis, CommandError> {
-    if let Some(kept) = Diagnosis::kept_in(folder) {
+    if let Some(kept) = Diagnosis::kept_in(folder, language_of_user()) {
         return Ok(kept);
     }
     let Some(origin) = origin.filter(|origin| origin.warning().is_none()) else {
-        return Ok(diagnose_without_code(run));
+        let mut languages = [Language::English, Language::Chinese].into_iter();
+        let kept = languages.find_map(|language| Diagnosis::kept_in(folder, language));
+        return Ok(kept.unwrap_or_else(|| diagnose_without_code(run)));
     };
-    let request = TestRequest { mode: Mode::Sim, ..TestRequest::default() };
-    let arguments = TestArguments { request, ..TestArguments::default() };
+    let arguments = shown_run::arguments_of_replay(shown, None);
     let session = Session::begin(&arguments, select(course, from_ref(&origin.test.name))?)?;
     let selected = &session.tests[0];
     let mut run = run.clone();

@@ -49,7 +49,7 @@ fn replay(course: &Course, shown: &ShownRun, record: &Path) -> Result<PathBuf, C
     replay_and_keep(course, &arguments_of_replay(shown, None), record)
 }
 
-fn arguments_of_replay(shown: &ShownRun, seed: Option<u64>) -> TestArguments {
+pub fn arguments_of_replay(shown: &ShownRun, seed: Option<u64>) -> TestArguments {
     let seeds = seed.map(Seeds::one);
     let request = TestRequest { mode: Mode::Sim, seeds, ..shown.request.clone() };
     TestArguments { request, seed, optimized: shown.optimized, ..TestArguments::default() }

@@ -46,10 +46,12 @@ pub struct Quote {
 
 #[derive(Debug, Clone, Default, Serialize)]
 pub struct Line {
-    /// A label or a time.
+    /// A label, a time, or the indentation of a row.
     pub margin: String,
     pub text: String,
     pub moment: Option<Moment>,
+    /// Whether it belongs to the heading above it.
+    pub is_row: bool,
 }
 
 /// A pause of a thread in the run that is shown.

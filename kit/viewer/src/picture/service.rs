@@ -67,7 +67,7 @@ impl Service {
         for (row, is_kept) in rows.iter().zip(kept) {
             let about = trace.about.get(&row.id);
             service.see_owners(place, &row.event, about);
-            commands.see(row, place, &pending, &trace.header);
+            commands.see(row, place, &pending, &service.operations, &trace.header);
             match &row.event.what {
                 EventKind::Called { client, operation } => {
                     let key = about.and_then(About::key);

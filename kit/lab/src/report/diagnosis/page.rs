@@ -2,21 +2,25 @@
 
 use super::draw::printable;
 use super::{Diagnosis, Label, Quote, Reason, Section};
+use crate::language::language_of_user;
 use course::sorted;
+use explain::Language;
 use std::path::Path;
 use std::{fs, io};
 use viewer::diagnosis::{self as page, Line, Moment};
 
 /// Only the runner reads this file. If it cannot, it diagnoses the run again.
-const FILE: &str = "diagnosis.json";
+fn file_name(language: Language) -> &'static str {
+    language.choose("diagnosis.json", "diagnosis.zh.json")
+}
 
 impl Diagnosis {
     pub fn keep_in(&self, folder: &Path) -> io::Result<()> {
-        fs::write(folder.join(FILE), serde_json::to_vec(self)?)
+        fs::write(folder.join(file_name(language_of_user())), serde_json::to_vec(self)?)
     }
 
-    pub fn kept_in(folder: &Path) -> Option<Diagnosis> {
-        serde_json::from_slice(&fs::read(folder.join(FILE)).ok()?).ok()
+    pub fn kept_in(folder: &Path, language: Language) -> Option<Diagnosis> {
+        serde_json::from_slice(&fs::read(folder.join(file_name(language))).ok()?).ok()
     }
 
     /// Returns everything but the commands, which are of no use in a browser.
@@ -64,14 +68,15 @@ fn lines(section: &Section) -> Vec<Line> {
     let heading =
         Line { text: printable(&section.heading), moment: section.moment, ..Line::default() };
     let rows = section.rows.iter().map(|row| Line {
-        margin: printable(row.margin.trim()),
+        margin: printable(&row.margin),
         text: printable(&row.text),
         moment: row.moment,
+        is_row: true,
     });
     [heading].into_iter().chain(rows).collect()
 }
 
 fn remark((label, text): &(Label, String)) -> Line {
     let moment = (*label == Label::Harm).then_some(Moment::Harm);
-    Line { margin: label.word().to_owned(), text: printable(text), moment }
+    Line { margin: label.word().to_owned(), text: printable(text), moment, is_row: false }
 }

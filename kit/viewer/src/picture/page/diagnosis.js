@@ -3,6 +3,9 @@
 /** A longer headline has smaller letters. */
 const LONG_HEADLINE = 110;
 
+/** A group of lines stays in one column unless that takes this many more pixels. */
+const COST_OF_SPLIT_GROUP = 60;
+
 function showDiagnosis(page, run, headline) {
   const title = page.byId("failure");
   title.append(...withCode(headline));
@@ -11,38 +14,48 @@ function showDiagnosis(page, run, headline) {
   const { diagnosis } = page.data.commentary;
   if (!diagnosis) return;
   const box = page.byId("diagnosis");
-  const choices = [];
+  const groups = [
+    diagnosis.quotes.map(quoteElement),
+    diagnosis.evidence.map((line) => lineElement(line, "")),
+    diagnosis.remarks.map((line) => lineElement(line, "remark")),
+  ];
+  const options = groups.flat();
+  const lines = [...diagnosis.quotes, ...diagnosis.evidence, ...diagnosis.remarks];
+  const rows = lines.map(({ moment }) => (run?.count ? run.rowAt(moment) : -1));
+  let selected = -1;
   const select = (chosen) => {
-    for (const { option } of choices) option.ariaSelected = option === chosen.option;
-    box.setAttribute("aria-activedescendant", chosen.option.id);
-    chosen.option.scrollIntoView({ block: "nearest" });
-    page.goTo(chosen.row);
+    selected = chosen;
+    options.forEach((option, at) => { option.ariaSelected = at === chosen; });
+    box.setAttribute("aria-activedescendant", options[chosen].id);
+    options[chosen].scrollIntoView({ block: "nearest" });
+    if (rows[chosen] >= 0) page.goTo(rows[chosen]);
   };
-  const optionOf = (draw) => (line) => {
-    const choice = { option: draw(line), row: run?.count ? run.rowAt(line.moment) : -1 };
-    const { option } = choice;
-    option.role = "option";
-    if (choice.row < 0) return Object.assign(option, { ariaDisabled: true });
-    choices.push(choice);
-    const id = `line-${choices.length}`;
-    return Object.assign(option, { id, ariaSelected: false, onclick: () => select(choice) });
-  };
-  const quotes = diagnosis.quotes.map(optionOf(quoteElement));
-  const evidence = diagnosis.evidence.map(optionOf((line) => lineElement(line, "")));
-  const remarks = diagnosis.remarks.map(optionOf((line) => lineElement(line, "remark")));
-  // A story needs the wider column.
-  const isStory = !quotes.length || evidence.length > 3;
-  const [wide, rest] = isStory ? [evidence, quotes] : [quotes, evidence];
-  const columns = [wide, [...rest, ...remarks]];
-  box.append(...columns.filter((it) => it.length).map((lines) => element("div", "", ...lines)));
-  const inOrder = columns.flat().flatMap((line) => choices.filter((it) => it.option === line));
+  options.forEach((option, at) => {
+    Object.assign(option, { id: `line-${at}`, role: "option", ariaSelected: false });
+    option.classList.toggle("moment", rows[at] >= 0);
+    if (rows[at] >= 0) option.onclick = () => select(at);
+  });
+  fillColumns(box, groups);
   box.onkeydown = (event) => {
-    const by = { ArrowDown: 1, ArrowUp: -1 }[event.key];
-    const next = inOrder[inOrder.findIndex((it) => it.option.ariaSelected === "true") + by];
-    if (!next) return;
+    const next = selected + { ArrowDown: 1, ArrowUp: -1 }[event.key];
+    if (!options[next]) return;
     event.preventDefault();
     select(next);
   };
+}
+
+/** Divides the lines into two columns of about the same height, if possible between two groups. */
+function fillColumns(box, groups) {
+  const lines = groups.flat();
+  if (!lines.length) return;
+  const [left, right] = [element("div", "", ...lines), element("div")];
+  box.append(left, right);
+  const heights = lines.map((line) => line.offsetHeight);
+  const sum = (numbers) => numbers.reduce((all, it) => all + it, 0);
+  const cost = (at) => Math.max(sum(heights.slice(0, at)), sum(heights.slice(at)))
+    + (groups.some(([first]) => first === lines[at]) ? 0 : COST_OF_SPLIT_GROUP);
+  const costs = lines.map((_, at) => cost(at + 1));
+  right.append(...lines.slice(costs.indexOf(Math.min(...costs)) + 1));
 }
 
 function quoteElement({ place, code, label, is_cause: isCause }) {
@@ -52,12 +65,15 @@ function quoteElement({ place, code, label, is_cause: isCause }) {
   return element("div", isCause ? "quote cause" : "quote", heading, lines);
 }
 
-function lineElement({ margin, text, moment }, className) {
+function lineElement({ margin, text, moment, is_row: isRow }, className) {
+  // The terminal aligns the columns of a table with blanks, which needs its font.
+  const isOfTable = / {2}\S.* {2}\S/.test(text);
+  if (isOfTable) return element("div", "line row", element("code", "", margin + text));
   // A line could break between the two characters of the terminal's arrow.
   const arrows = text.replaceAll(" -> ", " → ");
   const words = element("span", moment === "harm" ? "harm" : "", ...withCode(arrows));
-  const label = margin ? element("span", "about", margin) : null;
-  return element("div", `line ${className}`, label, words);
+  const label = margin.trim() ? element("span", "about", margin.trim()) : null;
+  return element("div", `line ${isRow ? "row" : className}`, label, words);
 }
 
 /** The pieces of a text. What stands between two backticks is code. */

@@ -64,7 +64,8 @@ Object.assign(Run.prototype, {
     if (this.kind(row) === "z") return this.data.words[this.data.texts[row]].trim();
     if (this.kind(row) !== "x" || !this.isStated(row)) return brief(this.text(row));
     if (row === this.broken) return "the test would fail here, but the run plays on";
-    return Number.isInteger(this.broken) ? "the harm" : "the test fails";
+    if (!Number.isInteger(this.broken)) return "the test fails";
+    return row === this.harm ? "the harm" : "the test notices the harm";
   },
 
   /** The rows of the pause, each with the change that it has made and the message for it. */

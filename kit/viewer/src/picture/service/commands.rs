@@ -3,7 +3,8 @@
 //! The kit cannot decode a command. But if the handler of a client's request appends an entry, that
 //! entry is the request's. So the commands are unknown if another thread appends them.
 
-use crate::picture::rows::Row;
+use super::Operation;
+use crate::picture::rows::{Kind, Row};
 use crate::words;
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -39,12 +40,19 @@ impl Commands {
         row: &Row<'_>,
         place: usize,
         pending: &BTreeMap<usize, usize>,
+        operations: &[Operation],
         header: &Header,
     ) {
         if let EventKind::Sent { call } = &row.event.what
             && let Some(Party::Client(client)) = call.from
+            && let Some(position) = pending.get(&client)
         {
-            self.operations.extend(pending.get(&client).map(|position| (call.number, *position)));
+            // With several groups, a clerk also queries the controller, and a controller's
+            // operation consists of several commands.
+            let is_on_key = operations[*position].key.is_some() && row.kind != Kind::Poll;
+            if is_on_key || header.groups.len() <= 1 {
+                self.operations.insert(call.number, *position);
+            }
         }
         if let Some(entry) = row.appended
             && let Some(server) = words::server(&row.event, header)
