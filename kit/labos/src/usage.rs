@@ -31,6 +31,11 @@ impl CpuUsage {
         self.own += after.own.saturating_sub(before.own);
     }
 
+    /// The share that this process used, from 0 to 1, or `None` if no time has passed.
+    pub fn own_share(&self) -> Option<f64> {
+        (self.total > 0).then(|| self.own as f64 / self.total as f64)
+    }
+
     /// The share that other processes used, from 0 to 1, or `None` if no time has passed.
     pub fn others_share(&self) -> Option<f64> {
         let others = self.busy.saturating_sub(self.own);

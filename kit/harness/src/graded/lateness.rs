@@ -29,6 +29,8 @@ const CPU_SAMPLE_PERIOD: Duration = Duration::from_secs(1);
 #[derive(Clone, Default)]
 pub(super) struct LatenessMonitor {
     statistics: Arc<Mutex<WakeUpStatistics>>,
+    /// Whether the servers run in child processes, whose load is then the test's own.
+    has_children: bool,
 }
 
 #[derive(Default)]
@@ -56,16 +58,20 @@ struct Reading {
 }
 
 impl Reading {
-    fn now() -> Reading {
+    fn now(has_children: bool) -> Reading {
+        if has_children {
+            return Reading { cores: CpuUsage::with_children(), own: None };
+        }
         let own = usage::cpu_time().and_then(|time| time.checked_div(usage::cores()?));
         Reading { cores: CpuUsage::now(), own }
     }
 }
 
 impl LatenessMonitor {
-    pub(super) fn start() -> Result<LatenessMonitor, String> {
-        let watch = LatenessMonitor::default();
-        watch.statistics.lock().end_period(Instant::now(), Reading::now());
+    pub(super) fn start(has_children: bool) -> Result<LatenessMonitor, String> {
+        let watch = LatenessMonitor { has_children, ..LatenessMonitor::default() };
+        let read = move || Reading::now(has_children);
+        watch.statistics.lock().end_period(Instant::now(), read());
         let measured = watch.statistics.clone();
         let measure = move || {
             for number in 0_u64.. {
@@ -73,7 +79,7 @@ impl LatenessMonitor {
                 if number.is_multiple_of(SLEEPS_PER_YIELD) {
                     thread::yield_now();
                 }
-                measured.lock().record_wake_up(Instant::now(), Reading::now);
+                measured.lock().record_wake_up(Instant::now(), read);
             }
         };
         let started = thread::Builder::new().name("lateness").spawn(measure);
@@ -89,8 +95,9 @@ impl LatenessMonitor {
         }
         let mut measured = self.statistics.lock();
         // After a pause, the test may fail before the watching thread has woken.
-        measured.record_wake_up(Instant::now(), Reading::now);
-        measured.end_period(Instant::now(), Reading::now());
+        let read = || Reading::now(self.has_children);
+        measured.record_wake_up(Instant::now(), read);
+        measured.end_period(Instant::now(), read());
         let missed_limit = context.missed_limit().map(|limit| measured.during_last(limit));
         Some(WakeupDelays { missed_limit, ..measured.lateness() })
             .filter(WakeupDelays::may_affect_test)
@@ -141,7 +148,8 @@ impl WakeUpStatistics {
             late_wakeups: self.late_wakeups.len() as u64,
             others_share: self.late_periods.others_share(),
             own_share: (!self.late_time.is_zero())
-                .then(|| self.own_time.div_duration_f64(self.late_time)),
+                .then(|| self.own_time.div_duration_f64(self.late_time))
+                .or(self.late_periods.own_share()),
             missed_limit: None,
         }
     }

@@ -2,6 +2,12 @@
 
 use super::CpuUsage;
 use std::fs;
+use std::ops::Range;
+
+/// The positions of fields in the file `stat` of a process, after its name.
+const PARENT: Range<usize> = 1..2;
+const OWN_THREADS: Range<usize> = 11..13;
+const ENDED_CHILDREN: Range<usize> = 13..15;
 
 impl CpuUsage {
     /// The times up to now, or `None` if the system does not report them.
@@ -9,6 +15,19 @@ impl CpuUsage {
         let read = |path| fs::read_to_string(path).ok();
         let [stat, status, own] = ["/proc/stat", "/proc/self/status", "/proc/self/stat"].map(read);
         CpuUsage::of(&stat?, &status?, &own?)
+    }
+
+    /// Also counts the children of this process as its own. That reads a file of every process.
+    pub fn with_children() -> Option<CpuUsage> {
+        let usage = CpuUsage::now()?;
+        let me = u64::from(std::process::id());
+        let ended = sum_of_fields(&fs::read_to_string("/proc/self/stat").ok()?, ENDED_CHILDREN)?;
+        let of_child = |entry: fs::DirEntry| {
+            let stat = fs::read_to_string(entry.path().join("stat")).ok()?;
+            own_time(&stat).filter(|_| sum_of_fields(&stat, PARENT) == Some(me))
+        };
+        let running: u64 = fs::read_dir("/proc").ok()?.flatten().filter_map(of_child).sum();
+        Some(CpuUsage { own: usage.own + ended + running, ..usage })
     }
 
     fn of(stat: &str, status: &str, own: &str) -> Option<CpuUsage> {
@@ -31,12 +50,16 @@ impl CpuUsage {
     }
 }
 
-/// User and system time of all threads. The process name before them may contain spaces and
-/// brackets.
+/// User and system time of all threads.
 fn own_time(stat: &str) -> Option<u64> {
+    sum_of_fields(stat, OWN_THREADS)
+}
+
+/// The process name before the fields may contain spaces and brackets.
+fn sum_of_fields(stat: &str, fields: Range<usize>) -> Option<u64> {
     let (_, after_name) = stat.rsplit_once(')')?;
-    let mut times = after_name.split_whitespace().skip(11).map(|word| word.parse::<u64>().ok());
-    Some(times.next()?? + times.next()??)
+    let words = Vec::from_iter(after_name.split_whitespace());
+    words.get(fields)?.iter().map(|word| word.parse::<u64>().ok()).sum()
 }
 
 /// Whether a list such as `0-3,8` contains this number.
@@ -81,6 +104,24 @@ mod tests {
     fn this_system_tells() {
         let cores = CpuUsage::now().unwrap();
         assert!(cores.total >= cores.busy, "{cores:?}");
+    }
+
+    #[test]
+    #[cfg(target_os = "linux")]
+    fn a_child_counts_as_own_while_it_runs_and_after_its_end() {
+        let of_children = || {
+            let with = CpuUsage::with_children().unwrap().own;
+            with.saturating_sub(CpuUsage::now().unwrap().own)
+        };
+        let mut spinning = std::process::Command::new("sh");
+        let mut child = spinning.args(["-c", "while :; do :; done"]).spawn().unwrap();
+        while of_children() < 20 {
+            std::thread::sleep(std::time::Duration::from_millis(20));
+        }
+        child.kill().unwrap();
+        child.wait().unwrap();
+        let stat = fs::read_to_string("/proc/self/stat").unwrap();
+        assert!(sum_of_fields(&stat, ENDED_CHILDREN) >= Some(20));
     }
 
     #[test]
