@@ -113,8 +113,9 @@ fn grade_arguments(call: &Call) -> Result<grade::Arguments, String> {
     }
     match (&arguments.parts[..], &arguments.rules) {
         ([], None) => Err("no parts given: set PARTS=\"2A 2B\" or RULES=grade.toml".into()),
-        ([_, ..], Some(_)) => {
-            Err("PARTS and RULES are both set: remove PARTS, because the rules name the parts"
+        ([_, ..], Some(_)) if !arguments.is_recommended() => {
+            Err("PARTS and RULES are both set: remove PARTS, because a file of rules names the \
+                 parts, or set RULES=recommended"
                 .into())
         }
         _ => Ok(arguments),

@@ -20,18 +20,21 @@ mod testing;
 mod uploads;
 
 pub use copies::public_code;
+pub use rules::recommended;
 pub(crate) use testing::limits;
 
 use crate::folder_lock::FolderLock;
 use crate::work_tree::target_directory;
 use copies::comparison;
-use course::Course;
+use course::{Course, Part};
 use handout::files::normalize;
 use handout::problem::Problem;
 use handout::through::Through;
+use labos::shell::quoted;
 use limits::TestLimits;
 use results::corrections::Corrections;
-use results::exports::Settings;
+use results::exports::{Exports, Settings};
+use results::falls::Baseline;
 use results::gradebook::{GRADEBOOK_FILE, Gradebook};
 use results::sheet::Grade;
 use results::tables::Tables;
@@ -54,9 +57,9 @@ pub struct Arguments {
     /// A folder or an archive for each submission, or a single one that contains them all.
     /// Without any, the command only applies the corrections and writes the tables.
     pub paths: Vec<PathBuf>,
-    /// The parts or labs to grade by the course's own rules.
+    /// The parts or labs to grade by the course's own rules, or by the recommended ones.
     pub parts: Vec<String>,
-    /// The file with other rules.
+    /// The file with other rules, or the name of the recommended ones.
     pub rules: Option<PathBuf>,
     /// The folder for the grades.
     pub out: Option<PathBuf>,
@@ -74,10 +77,33 @@ pub struct Arguments {
 }
 
 impl Arguments {
+    /// Without `PARTS`, the same word names a file.
+    pub fn is_recommended(&self) -> bool {
+        !self.parts.is_empty() && self.rules.as_deref() == Some(recommended::NAME.as_ref())
+    }
+
+    fn rules(&self, course: &Course) -> Result<GradingRules, String> {
+        match &self.rules {
+            _ if self.is_recommended() => GradingRules::recommended(self.parts.clone(), course),
+            Some(file) if file.as_os_str() == recommended::NAME && !file.exists() => {
+                Err(String::from("the recommended policy needs the parts too, such as PARTS=2A"))
+            }
+            Some(file) => GradingRules::read(file, course),
+            None => GradingRules::course_default(self.parts.clone()).validated(course),
+        }
+    }
+
+    fn through(&self, course: &Course) -> Result<Through, String> {
+        match &self.through {
+            Some(part) => Through::part(course, part),
+            None => Ok(Through::nothing(course)),
+        }
+    }
+
     fn settings_of_gradebook(&self) -> Settings {
         let text = |path: &PathBuf| path.to_string_lossy().into_owned();
         let settings = [
-            ("PARTS", self.rules.is_none().then(|| self.parts.join(" "))),
+            ("PARTS", Some(self.parts.join(" ")).filter(|parts| !parts.is_empty())),
             ("RULES", self.rules.as_ref().map(text)),
             ("ROSTER", self.roster.as_ref().map(text)),
             ("COLUMN", self.column.clone()),
@@ -87,15 +113,9 @@ impl Arguments {
 }
 
 pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
-    let rules = match &arguments.rules {
-        Some(file) => GradingRules::read(file, course),
-        None => GradingRules::course_default(arguments.parts.clone()).validated(course),
-    };
-    let rules = rules.map_err(Problem::Usage)?;
+    let mut rules = arguments.rules(course).map_err(Problem::Usage)?;
     let limits = TestLimits::read(&rules, |name| env::var_os(name)).map_err(Problem::Usage)?;
-    let through = arguments.through.as_ref().map(|part| Through::part(course, part));
-    let through =
-        through.unwrap_or_else(|| Ok(Through::nothing(course))).map_err(Problem::Usage)?;
+    let through = arguments.through(course).map_err(Problem::Usage)?;
     let parts = rules.graded_parts(course);
     let roster = arguments.roster.as_deref().map(Roster::read);
     let roster = roster.transpose().map_err(Problem::Usage)?;
@@ -111,6 +131,8 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
     let of_folder = check_output_folder(&out, &target_directory()).map_err(Problem::Usage)?;
     let _lock = FolderLock::acquire(&out)?;
     saved_grades::check_edition(&out).map_err(Problem::Usage)?;
+    let of_columns = gradebook.as_ref().map(|it| it.check_columns(course, &Exports::load(&out)));
+    let of_columns = of_columns.transpose().map_err(Problem::Usage)?;
     let saved = saved_grades::load_all(&out);
     let mut assigned =
         rows::assign(class, roster.as_ref(), &saved, &parts).map_err(Problem::Usage)?;
@@ -119,7 +141,13 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
     select(&mut assigned, arguments, &saved).map_err(Problem::Usage)?;
     let Assigned { works, listed, mut notices } = assigned;
     notices.extend(rules.replaced_points_notice(course));
+    notices.extend(of_columns.into_iter().flatten());
     notices.iter().chain(&limits.notices).for_each(print_notice);
+    if rules.recommended.is_some() && !works.is_empty() {
+        rules.recommended = Some(recommended::first_seeds(&parts, &out).map_err(Problem::Usage)?);
+    }
+    warn_of_default(arguments, &parts, &saved);
+    let baseline = Baseline::begin(&out, &saved)?;
 
     let handout = restricted_handout(course)?;
     let setup = Setup {
@@ -143,6 +171,7 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
         gradebook,
         listed: &listed,
         settings: arguments.settings_of_gradebook(),
+        baseline: &baseline,
     };
     let outcome = finish(&tables, &saved, graded);
     match comparison::prepare(&works, course, &parts, &through, &out) {
@@ -151,6 +180,33 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
     }
     of_folder.iter().for_each(print_notice);
     outcome
+}
+
+/// Says what the default misses, when it grades these parts for the first time.
+fn warn_of_default(arguments: &Arguments, parts: &[&Part], saved: &[Grade]) {
+    let is_graded = |part: &&Part| saved.iter().any(|grade| grade.part(&part.name).is_some());
+    let mut names = Vec::from_iter(parts.iter().map(|part| part.in_course()));
+    names.dedup();
+    if arguments.rules.is_none() && !parts.iter().any(is_graded) {
+        eprintln!(
+            "By default, each test runs once, which misses about half of the bugs. \
+             `make grade PARTS={} RULES={}` finds far more.",
+            quoted(&names.join(" ")),
+            recommended::NAME
+        );
+    }
+}
+
+fn notice_of_busy_machine(graded: &[Graded]) -> Option<String> {
+    let count: usize = graded.iter().map(|student| student.disturbed_runs).sum();
+    let runs = if count == 1 { "1 run was".to_owned() } else { format!("{count} runs were") };
+    (count > 0).then(|| {
+        format!(
+            "the machine was busy: {runs} disturbed and repeated. If a repetition was disturbed \
+             too, its part is not graded, and the same command tests it again. Use an idle \
+             machine, and JOBS=1"
+        )
+    })
 }
 
 fn output_folder(given: Option<&Path>) -> PathBuf {
@@ -201,6 +257,7 @@ fn shown(path: &Path) -> &Path {
 /// Writes the tables of the class. Fails if a submission of this command has no points.
 fn finish(tables: &Tables, saved: &[Grade], graded: Vec<Graded>) -> Result<String, Problem> {
     let count = graded.len();
+    notice_of_busy_machine(&graded).iter().for_each(print_notice);
     let ungraded_count = graded.iter().filter(|student| !student.is_done).count();
     let mut copies: Vec<PathBuf> =
         graded.iter().flat_map(|student| student.copies.clone()).collect();
@@ -209,6 +266,7 @@ fn finish(tables: &Tables, saved: &[Grade], graded: Vec<Graded>) -> Result<Strin
     let written = tables.write(saved, &grades)?;
     copies.splice(..0, written.copies);
     written.notices.iter().chain(&own_files::notice_of_copies(&copies)).for_each(print_notice);
+    tables.baseline.end();
     if let Some(refusal) = written.refusal {
         return Err(Problem::Usage(refusal));
     }

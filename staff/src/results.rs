@@ -1,6 +1,6 @@
 //! Reads the results that the runner writes as JSON (`--json`): the fields that the checks need.
 
-use course::{Mode, Run, RunVerdict};
+use course::{CauseId, Mode, Run, RunVerdict};
 use serde::Deserialize;
 
 #[derive(Debug, Default, Deserialize)]
@@ -26,6 +26,8 @@ struct TestResults {
     part: String,
     /// The report of a failure, if the grader has asked for it.
     report: Option<String>,
+    /// The position of the run that the report describes.
+    reported_run: Option<usize>,
     runs: Vec<Run>,
 }
 
@@ -42,6 +44,7 @@ impl Results {
             name: (*name).to_owned(),
             part: String::new(),
             report: None,
+            reported_run: None,
             runs: runs.to_vec(),
         });
         Results { tests: tests.collect(), ..Results::default() }
@@ -74,8 +77,27 @@ impl Results {
         found.map_or(&[], |results| &results.runs)
     }
 
-    pub fn report(&self, test: &str) -> Option<&str> {
-        self.tests.iter().find(|results| results.name == test)?.report.as_deref()
+    /// Returns the report of a test, and the run that it describes.
+    pub fn report(&self, test: &str) -> Option<(&str, &Run)> {
+        let TestResults { report, reported_run, runs, .. } =
+            self.tests.iter().find(|results| results.name == test)?;
+        let run = runs.get(reported_run.unwrap_or(0)).filter(|run| !has_passed(run))?;
+        Some((report.as_deref()?, run))
+    }
+
+    /// Counts the runs as passed that have failed a statistical check, unless a test has more than
+    /// `most` of them.
+    pub fn excuse_chance(&mut self, most: usize) {
+        let is_chance = |run: &Run| {
+            let cause = CauseId::from_id(&run.failure_cause().id);
+            run.verdict == RunVerdict::Fail && cause.is_some_and(CauseId::is_statistical)
+        };
+        for test in &mut self.tests {
+            let unlucky = Vec::from_iter(test.runs.iter_mut().filter(|run| is_chance(run)));
+            if unlucky.len() <= most {
+                unlucky.into_iter().for_each(|run| run.verdict = RunVerdict::Pass);
+            }
+        }
     }
 
     /// Changes each report, and the message of each failure.

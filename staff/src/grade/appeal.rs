@@ -112,7 +112,9 @@ fn replay(
     run: &FailedRun,
     record: Option<&Path>,
 ) -> Result<String, String> {
-    let mut rules = GradingRules::course_default(vec![part.part.clone()]).validated(course)?;
+    // The recommended policy counts a hunt, and the tests beyond the course, in another part.
+    let tested = course.test(&run.test).map_or(&part.part, |(tested, _)| &tested.name);
+    let mut rules = GradingRules::course_default(vec![tested.clone()]).validated(course)?;
     rules.lone_servers = Some(evidence.lone_servers);
     let handout = restricted_handout(course)?;
     let setup = Setup {

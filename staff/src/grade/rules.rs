@@ -2,11 +2,13 @@
 //! test runs, and what a test is worth if it does not always pass. `docs/grading.md` has
 //! examples.
 
+pub mod recommended;
 mod text;
 
 use chrono::{DateTime, FixedOffset};
 use course::{Course, Part, Seeds};
 use handout::files::about;
+use recommended::FirstSeeds;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::fs;
@@ -46,6 +48,12 @@ pub struct GradingRules {
     pub score: Scoring,
     #[serde(default)]
     pub part: BTreeMap<String, Scoring>,
+    /// Set for [the recommended policy](recommended), whose pieces have rules of their own.
+    #[serde(skip)]
+    pub recommended: Option<FirstSeeds>,
+    /// Whether a few failures of a statistical check cost nothing.
+    #[serde(skip)]
+    pub excuses_chance: bool,
 }
 
 /// How passing runs become points.
@@ -94,6 +102,40 @@ impl GradingRules {
     /// The course's own rules: one run of each test on real threads.
     pub fn course_default(parts: Vec<String>) -> GradingRules {
         GradingRules { parts, runs: 1, ..GradingRules::default() }
+    }
+
+    /// The recommended policy. It gets its seeds once the folder of the grades is locked.
+    pub fn recommended(parts: Vec<String>, course: &Course) -> Result<GradingRules, String> {
+        let rules = GradingRules::course_default(parts).validated(course)?;
+        if let Some(extra) = rules.graded_parts(course).iter().find(|it| it.in_course() != it.name)
+        {
+            let (name, part) = (&extra.name, extra.in_course());
+            return Err(format!(
+                "the recommended policy includes {name} in {part}: name only {part}"
+            ));
+        }
+        Ok(GradingRules { recommended: Some(FirstSeeds::new()), ..rules })
+    }
+
+    /// Returns the groups of tests that decide a part's points, each with its rules.
+    pub fn pieces<'c>(&self, course: &'c Course, part: &'c Part) -> Vec<(&'c Part, GradingRules)> {
+        match &self.recommended {
+            Some(seeds) => {
+                let first_seed = seeds.get(&part.name).copied().unwrap_or_default();
+                recommended::pieces(course, part, first_seed)
+            }
+            None => vec![(part, self.clone())],
+        }
+    }
+
+    /// The pieces of all graded parts.
+    pub fn all_pieces<'c>(&self, course: &'c Course) -> Vec<(&'c Part, GradingRules)> {
+        self.graded_parts(course).into_iter().flat_map(|part| self.pieces(course, part)).collect()
+    }
+
+    /// Parts with the same key run together. A part runs alone if it has its own seeds.
+    pub fn results_key<'p>(&self, part: &'p Part) -> &'p str {
+        if part.is_hunt() || self.recommended.is_some() { &part.name } else { &part.package }
     }
 
     /// Reads and checks a file. The error says what is wrong in it, with the line.
@@ -197,8 +239,8 @@ impl GradingRules {
     }
 
     /// Returns the settings of make for each batch of runs of these parts. If all runs must pass,
-    /// one run of each kind comes first, because a test that fails it has already lost its points.
-    /// A hunt must be the only part.
+    /// a short batch of each kind comes first, because a test that fails it has already lost its
+    /// points. A hunt must be the only part.
     pub fn run_batches(&self, parts: &[&Part]) -> Vec<String> {
         let all_must_pass = parts.iter().all(|part| self.scoring_for(part).above >= 1.0);
         let is_hunt = parts.iter().all(|part| part.is_hunt());
@@ -214,7 +256,10 @@ impl GradingRules {
         if let Some(seeds) = seeds {
             batches.extend(match seeds.count().filter(|count| *count > 1 && all_must_pass) {
                 Some(count) => {
-                    vec![simulated(seeds.part(0, 1)), simulated(seeds.part(1, count - 1))]
+                    // Few scenarios of a hunt show a given bug.
+                    let first = if is_hunt { count.div_ceil(20) } else { 1 };
+                    let batches = [seeds.part(0, first), seeds.part(first, count - first)];
+                    batches.map(simulated).to_vec()
                 }
                 None => vec![simulated(seeds)],
             });

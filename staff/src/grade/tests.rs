@@ -1,6 +1,7 @@
 //! Arguments that are refused before anything is compiled, and the script for Gradescope.
 
 mod classes;
+mod terms;
 
 use super::{Arguments, grade};
 use crate::sample::Folder;

@@ -117,3 +117,50 @@ fn the_folder_of_the_grades_may_begin_with_a_tilde() {
     expect_exit(&mut office.command("--part=2A c --out=~/grades"), 0);
     assert!(office.at("grades/grades.csv").exists() && !office.at("~").exists());
 }
+
+#[test]
+fn another_parts_column_takes_points_only_on_purpose() {
+    let office = office();
+    let grade = |part: &str, column: &str, exit_code| {
+        let mut staff = office.command(&format!("--part={part} c --roster=r.csv --out=out"));
+        expect_exit(staff.arg(format!("--column={column}")), exit_code)
+    };
+    let said = grade("2A", "Lab 2B", 64);
+    assert!(said.contains("its heading names 2B") && said.contains("\"2A=Lab 2B\""), "{said}");
+    assert!(!office.at("out/grades.csv").exists(), "nobody is tested");
+    grade("2A", "2A=Lab 2B", 0);
+    assert!(grade("2B", "Lab 2B", 64).contains("it last received 2A"));
+    assert!(grade("2A", "Lab 2A", 0).contains(r#"2A was last exported to "Lab 2B (71)""#));
+    grade("2B", "Lab 2B", 0);
+
+    office.write("r.csv", "id,name,Homework 3\n11,A,\n12,B,\n");
+    grade("2A", "Homework 3", 0);
+    grade("2B", "Homework 3", 64);
+}
+
+#[test]
+fn a_correction_is_named_until_a_roster_shows_it() {
+    let office = office();
+    office.grade("--part=2A c --roster=r.csv", 0);
+    office.write("out/corrections.csv", CORRECTION);
+    office.grade("--part=2A --roster=r.csv", 0);
+    let notice = "the roster does not show the corrected points of 2A for A_11";
+    assert!(office.grade("--part=2B c --roster=r.csv", 0).contains(notice));
+    office.write("r.csv", &ROSTER.replace("85.00", "80.00"));
+    assert!(!office.grade("--part=2B c --roster=r.csv", 0).contains(notice));
+
+    office.write("r.csv", &ROSTER.replace("A,11,S,- see appeal,85.00,\n", ""));
+    let said = office.grade("--part=2A --roster=r.csv", 0);
+    assert!(said.contains("their corrections are not in gradebook.csv: A_11"), "{said}");
+}
+
+#[test]
+fn a_broken_late_upload_is_named_with_the_points_that_it_replaces() {
+    let office = office();
+    office.grade("--part=2A c --roster=r.csv", 0);
+    office.write("late/a_LATE_11_900_raft/raft/src/log.rs", "");
+    let said = office.grade("--part=2A late --roster=r.csv", 0);
+    let fall = "A_11 in 2A from 100 (a_11_501_raft.zip) to 0 (a_LATE_11_900_raft, late)";
+    assert!(said.contains(fall) && said.contains("2A 0 late (was 100): "), "{said}");
+    assert!(!office.grade("--part=2A late --roster=r.csv", 0).contains("have fallen"));
+}

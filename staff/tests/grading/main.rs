@@ -7,6 +7,7 @@ mod appeals;
 mod faults;
 mod gradebooks;
 mod matches;
+mod recommended;
 mod reports;
 mod rosters;
 mod saved;

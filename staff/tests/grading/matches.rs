@@ -65,7 +65,7 @@ fn decomposed_accents_are_the_same_name_everywhere() {
     office.grade(&format!("--part=2A {decomposed}"), 0);
     office.write("out/corrections.csv", "student,part,change,reason\nHùng,2A,-10,late");
     let said = office.grade("--part=2B Hùng", 0);
-    assert_eq!(notices(&said), [""; 0]);
+    assert!(matches!(notices(&said)[..], [only] if only.contains("have fallen")), "{said}");
     assert_eq!(office.column("name"), [decomposed]);
 
     office.write("r.csv", "id,name\n1,Hùng\n2,Hung\n");

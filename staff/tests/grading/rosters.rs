@@ -200,9 +200,9 @@ fn a_group_passes_no_row_to_a_member() {
     let upload = "Red_7_assignsubmission_file";
     let office = Office::with(&[(upload, "")]);
     office.grade(&format!("--part=2A {upload}"), 0);
-    for (part, member) in [("2B", "Al,al@example.edu"), ("2C", "Bo,bo@example.edu")] {
+    for (part, member) in [("2B", "1,Al,al@example.edu"), ("2C", "2,Bo,bo@example.edu")] {
         let headings = "Identifier,Full name,Email address,Group,Grade";
-        office.write("r.csv", &format!("{headings}\nParticipant 1,{member},Red,"));
+        office.write("r.csv", &format!("{headings}\nParticipant {member},Red,"));
         let said = office.grade(&format!("--part={part} {upload} --roster=r.csv"), 0);
         assert!(said.contains(&format!("{upload}, which is named after a group")), "{said}");
     }

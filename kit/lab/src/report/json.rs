@@ -59,6 +59,9 @@ struct TestJson<'r> {
     /// Present only for the grader.
     #[serde(skip_serializing_if = "Option::is_none")]
     report: Option<String>,
+    /// The position in `runs` of the run that the report describes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reported_run: Option<usize>,
     runs: &'r [Run],
 }
 
@@ -104,9 +107,9 @@ impl<'r> TestReportJson<'r> {
     }
 
     /// Adds the reports of failures, which are in the order of the tests.
-    pub fn with_reports(mut self, reports: Vec<Option<String>>) -> TestReportJson<'r> {
+    pub fn with_reports(mut self, reports: Vec<Option<(String, usize)>>) -> TestReportJson<'r> {
         for (test, report) in self.tests.iter_mut().zip(reports) {
-            test.report = report;
+            (test.report, test.reported_run) = report.unzip();
         }
         self
     }
@@ -155,6 +158,7 @@ impl<'r> TestJson<'r> {
                 }
             }),
             report: None,
+            reported_run: None,
             runs: &results.runs,
         }
     }

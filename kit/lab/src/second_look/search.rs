@@ -29,11 +29,6 @@ use std::time::{Duration, Instant};
 /// How often to check whether another command has started tests on real threads.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-/// These checks compare random timeouts. A correct solution may fail one seed in a thousand, and
-/// thus two given seeds once in a million times.
-const STATISTICAL_CAUSES: [CauseId; 3] =
-    [CauseId::TimerNotResetByVote, CauseId::TimerResetByRefusal, CauseId::TimerResetByOldLeader];
-
 /// Why a second look has no result.
 pub enum Skipped {
     Interrupted,
@@ -243,6 +238,7 @@ fn is_confirmed(runner: &Runner, selected: &SelectedTest, run: &Run) -> Option<b
         (is_alike || other.verdict == RunVerdict::Pass).then_some(is_alike)
     };
     let ran_alone = run.after_seeds == Some(Seeds::one(run.seed));
-    let is_statistical = STATISTICAL_CAUSES.iter().any(|id| cause.is(*id));
+    // Two given seeds fail such a check by chance once in a million times.
+    let is_statistical = CauseId::from_id(&cause.id).is_some_and(CauseId::is_statistical);
     Some((ran_alone || fails_alone(run.seed)?) && (!is_statistical || fails_alone(run.seed + 1)?))
 }

@@ -13,20 +13,25 @@ use std::time::{Duration, Instant};
 /// A submission may fail every test. After this time, the remaining reports do without the events.
 const TIME_FOR_EVENTS: Duration = Duration::from_secs(60);
 
-/// Returns the report of each test, if it has failed.
-pub fn reports(session: &Session, built: &BuildOutput, results: &Results) -> Vec<Option<String>> {
+/// Returns the report of each test that has failed, and the position of the run that it describes.
+pub fn reports(
+    session: &Session,
+    built: &BuildOutput,
+    results: &Results,
+) -> Vec<Option<(String, usize)>> {
     let deadline = Instant::now() + TIME_FOR_EVENTS;
     let report = |test: &TestResults| {
         let selected = test.selected();
-        let mut run =
-            failures::first(slice::from_ref(test)).filter(|run| needs_report(run))?.clone();
+        let failed = failures::first(slice::from_ref(test)).filter(|run| needs_report(run))?;
+        let position = test.runs.iter().position(|run| run == failed)?;
+        let mut run = failed.clone();
         if Instant::now() > deadline || session.interrupt.signal().is_some() {
             run.files = None;
         } else if run.simulated.is_none() {
             // Without the replay, the report has the last events.
             let _ = session.runner(built).complete_files(selected, &run);
         }
-        Some(Failure::new(selected, &run).report_for_grade())
+        Some((Failure::new(selected, &run).report_for_grade(), position))
     };
     // The points must not depend on whether a failure can be explained.
     let attempt = |test| catch_unwind(AssertUnwindSafe(|| report(test))).ok().flatten();

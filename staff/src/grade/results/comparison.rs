@@ -187,9 +187,14 @@ fn points(grade: &Grade, part: &Part) -> Result<f64, Kept> {
 }
 
 impl FilledCell<'_> {
+    /// Whether the roster does not have these points yet.
+    pub fn is_new(&self) -> bool {
+        number(self.before) != number(&self.points)
+    }
+
     /// Whether the cell had another number, or a text such as `A-`.
     fn replaces_a_grade(&self) -> bool {
-        is_grade(self.before) && number(self.before) != number(&self.points)
+        is_grade(self.before) && self.is_new()
     }
 }
 

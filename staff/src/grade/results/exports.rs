@@ -20,18 +20,29 @@ pub type Points = BTreeMap<String, String>;
 /// The settings of `make grade` that write a gradebook again, as names and values.
 pub type Settings = Vec<(String, String)>;
 
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Default, Clone, Serialize, Deserialize)]
 pub struct Exports {
     version: u32,
     /// The last export of each part.
     pub parts: BTreeMap<String, Export>,
 }
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Default, Clone, Serialize, Deserialize)]
 pub struct Export {
     pub settings: Settings,
     pub maximum: f64,
     pub points: Points,
+    /// The column that has these points, unless its name says nothing or it has received another
+    /// part since. Release 2026.9 recorded only the setting `COLUMN`.
+    #[serde(default = "unrecorded")]
+    pub column: Option<String>,
+    /// The cells that a correction has changed, and that no roster has shown yet.
+    #[serde(default, skip_serializing_if = "Points::is_empty")]
+    pub awaited: Points,
+}
+
+fn unrecorded() -> Option<String> {
+    Some(String::new())
 }
 
 impl Exports {
@@ -39,7 +50,12 @@ impl Exports {
     pub fn load(out: &Path) -> Exports {
         let bytes = fs::read(out.join(FILE)).unwrap_or_default();
         let exports: Option<Exports> = serde_json::from_slice(&bytes).ok();
-        exports.filter(|it| it.version == FORMAT_VERSION).unwrap_or_default()
+        let mut exports = exports.filter(|it| it.version == FORMAT_VERSION).unwrap_or_default();
+        for export in exports.parts.values_mut().filter(|it| it.column == unrecorded()) {
+            let setting = export.settings.iter().find(|(name, _)| name == "COLUMN");
+            export.column = setting.map(|(_, heading)| heading.clone());
+        }
+        exports
     }
 
     pub fn save(mut self, out: &Path) -> Result<(), String> {

@@ -1,5 +1,7 @@
 //! Fills the points into a roster, so that the service that exported it can import it again.
 
+mod guard;
+
 use crate::grade::names::{letters, words};
 use crate::grade::results::comparison::FilledCell;
 use crate::grade::results::formats::format_points;
@@ -18,6 +20,8 @@ pub struct Gradebook<'g> {
     /// The roster, with a column for the points if it had none.
     table: Table,
     pub columns: Vec<Column<'g>>,
+    /// Whether the staff have named the parts together with the column, as in `2A=Lab 2B`.
+    is_deliberate: bool,
 }
 
 /// A column that gets the sum of its parts.
@@ -33,11 +37,14 @@ impl<'g> Gradebook<'g> {
         parts: &[&'g Part],
         heading: Option<&str>,
     ) -> Result<Gradebook<'g>, String> {
+        let deliberate = heading.and_then(|it| it.strip_prefix(&format!("{}=", joined(parts))));
+        let is_deliberate = deliberate.is_some();
+        let heading = deliberate.or(heading);
         let mut table = roster.table.clone();
         let open = open_columns(roster);
         if let Some(columns) = columns_of_parts(&table, &open, parts).filter(|_| heading.is_none())
         {
-            return Ok(Gradebook { roster, table, columns });
+            return Ok(Gradebook { roster, table, columns, is_deliberate });
         }
         let mut fitting = open.clone();
         if heading.is_some() || roster.service != Some(Service::Canvas) {
@@ -68,7 +75,8 @@ impl<'g> Gradebook<'g> {
                 ));
             }
         };
-        Ok(Gradebook { roster, table, columns: vec![Column { position, parts: parts.to_vec() }] })
+        let columns = vec![Column { position, parts: parts.to_vec() }];
+        Ok(Gradebook { roster, table, columns, is_deliberate })
     }
 
     /// Says which column gets which parts.
@@ -132,6 +140,10 @@ impl<'g> Gradebook<'g> {
         // Canvas would read the mark as part of the first heading.
         Ok(format!("{}{}", if is_plain { BYTE_ORDER_MARK } else { "" }, table.to_csv()?))
     }
+}
+
+fn joined(parts: &[&Part]) -> String {
+    Vec::from_iter(parts.iter().map(|part| part.name.as_str())).join("+")
 }
 
 /// Returns the columns that may take points. In Canvas, these are the assignments.

@@ -2,15 +2,17 @@
 //! points.
 
 mod merge;
+mod unknown;
 
 use crate::grade::rules::{GradingRules, ScoringUnit};
-use crate::grade::sanitize::{self, escape_control_characters, mask_seeds, one_line};
+use crate::grade::sanitize::{self, escape_control_characters, mask_seeds};
 use crate::grade::students::people::Person;
 use crate::grade::uploads::origin::Origin;
 use crate::results::{Results, has_passed};
-use course::{Course, Part, Run, RunVerdict, Test};
+use course::{Course, Part, Test};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use unknown::why_unknown;
 
 /// The reason of a part that has points only because of a correction.
 pub const NO_UPLOAD: &str = "no upload";
@@ -33,6 +35,9 @@ pub struct Grade {
     /// Whether the submission could not be graded because of the form of the upload.
     #[serde(skip)]
     pub needs_review: bool,
+    /// How many of this command's runs a busy machine has disturbed.
+    #[serde(skip)]
+    pub disturbed_runs: usize,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -87,7 +92,7 @@ pub struct TestGrade {
     pub possible: f64,
     pub passed: usize,
     pub runs: usize,
-    /// The first failure.
+    /// The failure that the report describes, or else the first one.
     pub what: Option<String>,
     /// The runner's report of a failure.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -126,9 +131,12 @@ impl Grade {
         found: impl Fn(&Part) -> &'f PartResults,
     ) -> Grade {
         let graded = rules.graded_parts(course).into_iter();
-        let parts: Vec<PartGrade> =
-            graded.map(|part| PartGrade::new(part, rules, found(part))).collect();
-        let grade = Grade::of_parts(name, parts);
+        let of_part = |part| {
+            let pieces = rules.pieces(course, part).into_iter();
+            let pieces = pieces.map(|(piece, rules)| PartGrade::new(piece, &rules, found(piece)));
+            pieces.reduce(PartGrade::joined_with)
+        };
+        let grade = Grade::of_parts(name, graded.filter_map(of_part).collect());
         Grade { reason: grade.common_reason().filter(|_| grade.score.is_none()), ..grade }
     }
 
@@ -192,30 +200,6 @@ pub fn tests_that_can_score(part: &Part, rules: &GradingRules, found: &[Results]
     part.tests.iter().filter(is_open).map(|test| test.name.clone()).collect()
 }
 
-/// Returns the reason if these results do not show what a part is worth.
-fn why_unknown(part: &Part, rules: &GradingRules, found: &[Results]) -> Option<String> {
-    let has_failed = |test: &Test, results: &Results| {
-        results.runs(&test.name).iter().any(|run| run.verdict.is_failure())
-    };
-    let of_test = |test: &Test, results: &Results| {
-        let runs = results.runs(&test.name);
-        let with = |verdict: RunVerdict| runs.iter().find(|run| run.verdict == verdict);
-        let has_failed = match rules.scoring_for(part).each {
-            ScoringUnit::Test => has_failed(test, results),
-            ScoringUnit::Part => part.tests.iter().any(|other| has_failed(other, results)),
-        };
-        let unknown = with(RunVerdict::Kit).or(with(RunVerdict::Undecided).filter(|_| !has_failed));
-        if let Some(Run { what, .. }) = unknown {
-            return Some(format!("{}: {}", test.name, one_line(what.as_deref().unwrap_or(""))));
-        }
-        let ended = runs.iter().filter(|run| !run.again && run.verdict.is_telling()).count();
-        let is_cut_short = results.is_kit_fault() && ended < results.runs as usize;
-        (is_cut_short && results.lists(&test.name))
-            .then(|| format!("a fault of the machine stopped {}", test.name))
-    };
-    found.iter().find_map(|results| part.tests.iter().find_map(|test| of_test(test, results)))
-}
-
 impl PartGrade {
     /// Whether all tests ran and passed, whatever the points are.
     pub fn has_passed(&self) -> bool {
@@ -269,6 +253,20 @@ impl PartGrade {
         }
     }
 
+    /// Adds further tests that count for this part. If their points are unknown, so are the part's.
+    fn joined_with(mut self, other: PartGrade) -> PartGrade {
+        self.possible += other.possible;
+        if self.score.is_some() && other.score.is_none() {
+            self.reason = other.reason;
+        }
+        self.score = self.score.zip(other.score).map(|(own, further)| own + further);
+        self.tests.extend(other.tests);
+        if self.score.is_none() {
+            self.tests.clear();
+        }
+        self
+    }
+
     /// The key keeps this part out of the results of another assignment.
     pub fn without_upload(part: &Part, possible: f64) -> PartGrade {
         let blank = PartGrade::blank(part, &GradingRules::default());
@@ -310,7 +308,9 @@ impl TestGrade {
 
     fn new(part: &Part, test: &Test, rules: &GradingRules, found: &[Results]) -> TestGrade {
         let mut runs = found.iter().flat_map(|results| results.runs(&test.name));
-        let what = runs.find(|run| !has_passed(run)).and_then(|run| run.what.clone());
+        let reported = found.iter().find_map(|results| results.report(&test.name));
+        let failed = reported.map(|(_, run)| run).or_else(|| runs.find(|run| !has_passed(run)));
+        let what = failed.and_then(|run| run.what.clone());
         let all: Vec<bool> =
             found.iter().flat_map(|results| passed_by_run(results, test).into_values()).collect();
         TestGrade {
@@ -320,10 +320,7 @@ impl TestGrade {
             possible: 0.0,
             passed: all.iter().filter(|passed| **passed).count(),
             runs: all.len(),
-            report: found
-                .iter()
-                .find_map(|results| results.report(&test.name))
-                .map(sanitize::report),
+            report: reported.map(|(report, _)| sanitize::report(report)),
             record: None,
             what: what.map(|what| match rules.seeds {
                 Some(_) => escape_control_characters(&mask_seeds(&what)),

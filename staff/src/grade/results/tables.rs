@@ -5,8 +5,10 @@ use crate::grade::results::class_table;
 use crate::grade::results::comparison::{Comparison, compare};
 use crate::grade::results::corrections::Corrections;
 use crate::grade::results::exports::{Export, Exports, Settings, points_of};
+use crate::grade::results::falls::Baseline;
 use crate::grade::results::feedback::{self, FEEDBACK_FILE};
 use crate::grade::results::gradebook::{GRADEBOOK_FILE, Gradebook};
+use crate::grade::results::imports;
 use crate::grade::results::own_files::OwnFiles;
 use crate::grade::results::saved_grades::{TABLE_FILE, save_grade};
 use crate::grade::results::sheet::{Grade, NO_UPLOAD, PartGrade};
@@ -30,6 +32,7 @@ pub struct Tables<'t> {
     pub listed: &'t [Row],
     /// The settings with which this command writes its gradebook.
     pub settings: Settings,
+    pub baseline: &'t Baseline,
 }
 
 #[derive(Default)]
@@ -47,6 +50,7 @@ impl Tables<'_> {
         let mut written = Written::default();
         let grades = self.correct(graded, &mut written.copies)?;
         written.notices = self.corrections.notices(before, &grades);
+        written.notices.extend(self.baseline.notice(&grades));
         let mut files = OwnFiles::in_folder(self.out);
         let table = class_table::to_csv(self.course, &grades, self.corrections)?;
         files.write(TABLE_FILE, format!("{BYTE_ORDER_MARK}{table}"))?;
@@ -63,8 +67,13 @@ impl Tables<'_> {
             written.notices.extend(self.export(gradebook, &comparison, &grades, &mut files)?);
         }
         written.notices.extend(comparison.notices_of_outdated(self));
-        if self.gradebook.is_some() && written.refusal.is_none() {
-            self.record_export(exports, &grades)?;
+        let mut recorded = exports.clone();
+        if let Some(gradebook) = &self.gradebook {
+            written.notices.extend(imports::notices(self, gradebook, &mut recorded, &grades));
+            if written.refusal.is_none() {
+                self.record_export(gradebook, &mut recorded, &comparison, [before, &grades]);
+            }
+            recorded.save(self.out)?;
         }
         written.copies.splice(..0, files.copies);
         Ok(written)
@@ -101,16 +110,38 @@ impl Tables<'_> {
         Ok(notices)
     }
 
-    fn record_export(&self, mut exports: Exports, grades: &[Grade]) -> Result<(), String> {
-        for part in self.parts {
-            let export = Export {
-                settings: self.settings.clone(),
-                maximum: self.rules.points_for(part),
-                points: points_of(&part.name, grades),
-            };
-            exports.parts.insert(part.name.clone(), export);
+    fn record_export(
+        &self,
+        gradebook: &Gradebook,
+        exports: &mut Exports,
+        comparison: &Comparison,
+        [before, after]: [&[Grade]; 2],
+    ) {
+        for column in &gradebook.columns {
+            let name = gradebook.name_of_column(column.position);
+            let earlier = exports.parts.values_mut().filter(|it| it.column == name);
+            earlier.for_each(|export| export.column = None);
+            for part in &column.parts {
+                let awaited = exports.parts.remove(&part.name).unwrap_or_default().awaited;
+                let is_corrected = |row: &String| {
+                    let mut grades = before.iter().chain(after).filter(|it| it.name == *row);
+                    let has_correction = |it: &Grade| it.part(&part.name)?.corrected;
+                    awaited.contains_key(row) || grades.any(|it| has_correction(it).is_some())
+                };
+                let cells = comparison.filled.iter().filter(|it| it.column == column.position);
+                let cells = cells.filter(|cell| cell.is_new());
+                let cells =
+                    cells.map(|it| (self.listed[it.student].name.clone(), it.points.clone()));
+                let export = Export {
+                    settings: self.settings.clone(),
+                    maximum: self.rules.points_for(part),
+                    points: points_of(&part.name, after),
+                    column: name.clone(),
+                    awaited: cells.filter(|(row, _)| is_corrected(row)).collect(),
+                };
+                exports.parts.insert(part.name.clone(), export);
+            }
         }
-        exports.save(self.out)
     }
 
     /// Returns all grades with today's corrections, including one for each listed student. Saves

@@ -106,12 +106,12 @@ fn a_hunt_is_graded_by_its_own_number_of_scenarios() {
     let both = "parts = [\"2\", \"hunt-2B\"]\nruns = 2\nprocesses = true\nseeds = \"70..80\"\n";
     assert_eq!(
         batches(&format!("{both}[part.hunt-2B]\npoints = 10\nscenarios = 500")),
-        ["MODE=sim SEEDS=70..71", "MODE=sim SEEDS=71..570"]
+        ["MODE=sim SEEDS=70..95", "MODE=sim SEEDS=95..570"]
     );
     let shipped = include_str!("../../../grade/with-hunts.toml");
     let rules = read(shipped).expect("the shipped rules are valid");
     let of_2d = rules.run_batches(&course.parts_named("hunt-2D"));
-    assert_eq!(of_2d[1], "MODE=sim SEEDS=1..2000 ALONE=off");
+    assert_eq!(of_2d[1], "MODE=sim SEEDS=100..2000 ALONE=off");
     assert_eq!(rules.run_batches(&course.parts_named("2D")), ["RUNS=1"]);
     assert_eq!(batches("parts = [\"hunt-2\"]\n[score]\nabove = 0.9"), ["MODE=sim SEEDS=0..100"]);
     let refused = read(format!("{both}[part.2B]\nscenarios = 5")).expect_err("2B is not a hunt");
@@ -167,5 +167,19 @@ proptest! {
     ) {
         let rules = read([b"parts = [\"2A\"] # ", &comment[..], b"\nruns = 3"].concat());
         prop_assert_eq!(rules.map(|rules| rules.runs), Ok(3));
+    }
+}
+
+#[test]
+fn the_recommended_policy_keeps_the_maximum_of_each_part_of_each_edition() {
+    for edition in course::Edition::all(course::root()).expect("the editions are valid") {
+        let course = &edition.course;
+        for part in course.parts.iter().filter(|part| part.in_course() == part.name) {
+            let rules = GradingRules::recommended(vec![part.name.clone()], course).expect("valid");
+            let pieces = rules.all_pieces(course);
+            let sum: f64 = pieces.iter().map(|(piece, rules)| rules.points_for(piece)).sum();
+            assert_eq!(sum, f64::from(part.points()), "{}", part.name);
+            assert_eq!(pieces.iter().any(|(it, _)| it.is_hunt()), course.hunt(part).is_some());
+        }
     }
 }

@@ -46,13 +46,14 @@ impl Evidence {
                 failures.push(FailedRun { test: test.to_owned(), seed, mode: results.mode, what });
             }
         }
+        let pieces = setup.rules.all_pieces(setup.course);
         let limits = setup.limits.variables.iter();
         let as_text = |text| String::from_utf8_lossy(text).into_owned();
         Evidence {
             version: FORMAT_VERSION,
             kit: setup.kit_hash.to_owned(),
             optimized: setup.profile == Profile::Optimized,
-            lone_servers: setup.rules.lone_servers != Some(false),
+            lone_servers: pieces.iter().all(|(_, rules)| rules.lone_servers != Some(false)),
             limits: limits.map(|(name, it)| (name.to_string(), it.display().to_string())).collect(),
             failures,
             sources: sources.iter().map(|(path, text)| (path.clone(), as_text(text))).collect(),

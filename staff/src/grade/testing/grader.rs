@@ -11,11 +11,12 @@ use crate::grade::rules::GradingRules;
 use crate::grade::students::rows::{Row, Work};
 use crate::grade::testing::evidence::Evidence;
 use crate::grade::testing::records;
-use crate::grade::testing::tester::{Setup, Tester, folder_of_worker, results_key};
+use crate::grade::testing::tester::{Setup, Tester, folder_of_worker};
 use crate::grade::uploads::class::Student;
 use crate::grade::uploads::origin::Origin;
 use crate::grade::uploads::submission::SubmissionError;
 use crate::parallel;
+use crate::results::Results;
 use course::Part;
 use handout::tree::Tree;
 use std::path::{Path, PathBuf};
@@ -47,6 +48,8 @@ pub struct Graded {
     pub is_done: bool,
     /// The copies of files that were in the way.
     pub copies: Vec<PathBuf>,
+    /// How many runs a busy machine has disturbed. Those of a team count for its first member.
+    pub disturbed_runs: usize,
 }
 
 impl<'g> Grader<'g> {
@@ -65,7 +68,11 @@ impl<'g> Grader<'g> {
         let graded = parallel::map_with(all, workers, |worker, work| {
             let tested = self.grade_work(work, worker);
             let latest = self.with_uploads(tested, &work.handed_in);
-            Vec::from_iter(work.rows.iter().map(|row| self.save(row, &latest)))
+            let mut graded = Vec::from_iter(work.rows.iter().map(|row| self.save(row, &latest)));
+            if let Some(first) = graded.first_mut() {
+                first.disturbed_runs = latest.disturbed_runs;
+            }
+            graded
         });
         graded.into_iter().flatten().collect()
     }
@@ -99,7 +106,7 @@ impl<'g> Grader<'g> {
             eprintln!("error: {problem}");
         }
         let is_done = latest.score.is_some() && saved.is_ok();
-        Graded { grade, is_done, copies: saved.unwrap_or_default() }
+        Graded { grade, is_done, copies: saved.unwrap_or_default(), disturbed_runs: 0 }
     }
 
     /// Returns the grade for the parts of this command. A team is tested once.
@@ -126,7 +133,7 @@ impl<'g> Grader<'g> {
             Ok(found) => found,
             Err(why) => return not_run(NoResults::NotGraded(why)),
         };
-        let of_part = |part: &Part| &found[results_key(part)];
+        let of_part = |part: &Part| &found[rules.results_key(part)];
         let mut grade = Grade::new(&handed_in.name, course, rules, of_part).with_key(&key);
         let evidence = Evidence::new(&self.setup, &submission.sources, &found);
         for Row { name, .. } in rows {
@@ -137,7 +144,9 @@ impl<'g> Grader<'g> {
                 print_notice(format!("{what}: {why}"));
             }
         }
-        Grade { needs_review: grade.score.is_none() && is_incomplete, ..grade }
+        let runs = found.values().flatten().flatten().flat_map(Results::all);
+        let disturbed_runs = runs.filter(|(_, run)| run.again).count();
+        Grade { needs_review: grade.score.is_none() && is_incomplete, disturbed_runs, ..grade }
     }
 
     fn tester_of<'w>(&'w self, worker: &'w mut Worker<'g>) -> Result<&'w Tester<'g>, String> {
@@ -168,14 +177,27 @@ fn summary_line(latest: &Grade, whole: &Grade) -> String {
     let Grade { name, score, possible, parts, reason, .. } = latest;
     let is_latest = |part: &&PartGrade| parts.iter().any(|latest| latest.part == part.part);
     let (graded, kept): (Vec<&PartGrade>, _) = whole.parts.iter().partition(is_latest);
-    let list = |parts: &[&PartGrade]| {
-        parts.iter().map(|part| part_summary(part)).collect::<Vec<_>>().join(", ")
+    let with_reason = |part: &&PartGrade| match &part.reason {
+        Some(reason) => format!("{} ({reason})", part_summary(part)),
+        None => part_summary(part),
     };
+    let list = |parts: &[&PartGrade]| Vec::from_iter(parts.iter().map(with_reason)).join(", ");
     let mut line = format!("{name}  ");
     if let Some(score) = score {
         line += &format!("{} of {}  ", format_points(*score), format_points(*possible));
     }
-    line += &reason.clone().or_else(|| latest.common_reason()).unwrap_or_else(|| list(&graded));
+    let common = reason.clone().or_else(|| latest.common_reason());
+    let has_history = |part: &&PartGrade| {
+        part.upload.as_ref().is_some_and(Origin::is_late) || earlier_points(part).is_some()
+    };
+    line += &match common {
+        Some(reason) if graded.iter().any(has_history) => {
+            let parts = Vec::from_iter(graded.iter().map(|part| part_summary(part)));
+            format!("{}: {reason}", parts.join(", "))
+        }
+        Some(reason) => reason,
+        None => list(&graded),
+    };
     if !kept.is_empty() {
         line += &format!("; kept from before: {}", list(&kept));
     }
@@ -199,12 +221,14 @@ fn part_summary(part: &PartGrade) -> String {
     if let Some(tested) = part.corrected.and_then(|corrected| corrected.from) {
         text += &format!(" corrected from {}", format_points(tested));
     }
-    if let Some(reason) = &part.reason {
-        text += &format!(" ({reason})");
-    } else if let Some(earlier) = part.earlier_score.filter(|score| Some(*score) != part.score) {
+    if let Some(earlier) = earlier_points(part) {
         text += &format!(" (was {})", format_points(earlier));
     }
     text
+}
+
+fn earlier_points(part: &PartGrade) -> Option<f64> {
+    part.earlier_score.filter(|score| Some(*score) != part.score)
 }
 
 #[test]

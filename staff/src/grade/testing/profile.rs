@@ -16,6 +16,9 @@ const MAX_POINTS_OF_A_LIGHT_TEST: u64 = 25_000;
 const MAX_UNOPTIMIZED_POINTS: u64 = 2_000_000;
 
 pub fn choose(course: &Course, rules: &GradingRules, limits: &TestLimits) -> Profile {
+    if rules.recommended.is_some() {
+        return Profile::Optimized;
+    }
     let parts = rules.graded_parts(course);
     let is_light = |part: &&Part| {
         let is_replicated_service = part.student_crates().len() > 1;

@@ -5,6 +5,7 @@ mod replay;
 
 use crate::grade::results::sheet::{self, NoResults, PartResults};
 use crate::grade::rules::GradingRules;
+use crate::grade::rules::recommended::MOST_FAILURES_BY_CHANCE;
 use crate::grade::sanitize::{escape_control_characters, one_line};
 use crate::grade::testing::compile_errors::{
     self, Blame, SUBMISSION_COMPILE_LIMITS, explain_compile_error,
@@ -125,10 +126,10 @@ impl<'s> Tester<'s> {
         self.work_tree.build_runner()
     }
 
-    /// Returns the graded parts in course order, grouped by the package of their tests.
+    /// Returns the tested parts, grouped by the package of their tests.
     fn parts_by_package(&self) -> Vec<Vec<&'s Part>> {
         let mut packages: Vec<Vec<&Part>> = Vec::new();
-        for part in self.setup.rules.graded_parts(self.setup.course) {
+        for (part, _) in self.setup.rules.all_pieces(self.setup.course) {
             match packages.iter_mut().find(|parts| parts[0].package == part.package) {
                 Some(parts) => parts.push(part),
                 None => packages.push(vec![part]),
@@ -137,12 +138,17 @@ impl<'s> Tester<'s> {
         packages
     }
 
-    /// Returns the results by [`results_key`]. The tests of each package run separately, so that a
-    /// problem in one lab leaves the points of the others alone.
+    /// Returns the results by [`GradingRules::results_key`]. The tests of each package run
+    /// separately, so that a problem in one lab leaves the points of the others alone.
     pub fn test(&self, submission: &Submission) -> Result<BTreeMap<String, PartResults>, String> {
         let describe = |why: String| self.paths.hide(&describe_fault(&why, &self.work_tree.build));
         let not_graded = |why| NoResults::NotGraded(describe(why));
         self.install(&submission.sources).map_err(describe)?;
+        let rules = self.setup.rules;
+        let pieces = rules.all_pieces(self.setup.course);
+        let rules_of = |part: &Part| {
+            pieces.iter().find(|(piece, _)| piece.name == part.name).map_or(rules, |it| &it.1)
+        };
         let mut found = BTreeMap::new();
         for parts in self.parts_by_package() {
             let vetted = match self.compile_and_vet(&parts, submission) {
@@ -151,10 +157,11 @@ impl<'s> Tester<'s> {
                 Err(why) => Err(not_graded(why)),
             };
             // The hunts come after the other parts.
-            for parts in parts.chunk_by(|one, next| results_key(one) == results_key(next)) {
-                let results =
-                    vetted.clone().and_then(|()| self.run_tests(parts).map_err(not_graded));
-                found.insert(results_key(parts[0]).to_owned(), results);
+            let is_together =
+                |one: &&Part, next: &&Part| rules.results_key(one) == rules.results_key(next);
+            for parts in parts.chunk_by(is_together) {
+                let run = |()| self.run_tests(parts, rules_of(parts[0])).map_err(not_graded);
+                found.insert(rules.results_key(parts[0]).to_owned(), vetted.clone().and_then(run));
             }
         }
         Ok(found)
@@ -264,8 +271,8 @@ impl<'s> Tester<'s> {
 
     /// Runs the tests of some parts in batches. A test that can no longer earn points is left out
     /// of the next batch, because it may take a long time to fail.
-    fn run_tests(&self, parts: &[&Part]) -> Result<Vec<Results>, String> {
-        let Setup { rules, limits, .. } = self.setup;
+    fn run_tests(&self, parts: &[&Part], rules: &GradingRules) -> Result<Vec<Results>, String> {
+        let limits = self.setup.limits;
         let optimized = self.build_setting();
         let mut found = Vec::new();
         for batch in rules.run_batches(parts) {
@@ -286,6 +293,9 @@ impl<'s> Tester<'s> {
             let made = self.work_tree.run_make_tests(&arguments, &open, &variables);
             let (mut results, said) = made.map_err(|said| self.redact_for_student(&said))?;
             results.edit_texts(|text| self.paths.hide(text));
+            if rules.excuses_chance {
+                results.excuse_chance(MOST_FAILURES_BY_CHANCE);
+            }
             // If the runs show which tests the machine has spoiled, the other parts still count.
             let names_fault = results.all().any(|(_, run)| run.verdict == RunVerdict::Kit);
             match results.ended.as_str() {
@@ -305,7 +315,7 @@ impl<'s> Tester<'s> {
     /// forms, so only the staff see its numbers.
     fn redact_for_student(&self, said: &str) -> String {
         let line = format!("the runner stopped: {}", one_line(said));
-        if self.setup.rules.seeds.is_none() {
+        if self.setup.rules.seeds.is_none() && self.setup.rules.recommended.is_none() {
             return line;
         }
         let redacted = without_values(&line);
@@ -318,11 +328,6 @@ impl<'s> Tester<'s> {
 
 pub fn folder_of_worker(number: usize) -> PathBuf {
     target_directory().join(format!("course/grade-{number}"))
-}
-
-/// Parts with the same key run together. A hunt runs alone, because it has its own seeds.
-pub fn results_key(part: &Part) -> &str {
-    if part.is_hunt() { &part.name } else { &part.package }
 }
 
 /// Describes a fault of the kit or the machine in one line, without the path of the staff's tree.

@@ -6,6 +6,7 @@
 
 use crate::grade::names::{are_equivalent, are_identical, letters, without_accents};
 use crate::grade::results::corrections::{CORRECTIONS_FILE, Corrections};
+use crate::grade::results::falls::Baseline;
 use crate::grade::results::gradebook::{GRADEBOOK_FILE, Gradebook};
 use crate::grade::results::saved_grades::{load_all, merge_with_saved, save_grade};
 use crate::grade::results::sheet::{Grade, NoResults};
@@ -175,6 +176,7 @@ impl<'t> Term<'t> {
         let class = class::read(&Vec::from_iter(paths), &|_, _| false)?;
         let assigned = rows::assign(class, Some(&self.roster), &saved, &parts)?;
         let corrections = Corrections::read(&out, &course, &assigned.all_rows(&saved))?;
+        let baseline = Baseline::begin(&out, &saved)?;
         let mut graded = Vec::new();
         for Work { handed_in, rows } in &assigned.works {
             let upload = Origin::of_part(parts[0], &handed_in.deliveries);
@@ -199,8 +201,10 @@ impl<'t> Term<'t> {
             gradebook: Some(Gradebook::new(&self.roster, &parts, None)?),
             listed: &assigned.listed,
             settings: vec![("PARTS".into(), part.into())],
+            baseline: &baseline,
         };
         let written = tables.write(&saved, &merge_with_saved(saved.clone(), graded))?;
+        baseline.end();
         Ok([assigned.notices, written.notices].concat())
     }
 

@@ -117,3 +117,23 @@ fn an_undecided_test_does_not_hide_the_failure_that_costs_the_whole_part() {
     assert_eq!(score_with(ScoringUnit::Part), Some(0.0));
     assert_eq!(score_with(ScoringUnit::Test), None);
 }
+
+#[test]
+fn a_few_failures_of_a_statistical_check_are_excused_and_no_others() {
+    use course::{Cause, CauseId, CauseKind};
+    for (id, failed, passed) in [
+        (CauseId::TimerResetByRefusal, 3, 5),
+        (CauseId::TimerResetByRefusal, 4, 1),
+        (CauseId::ElectionSafety, 1, 4),
+    ] {
+        let cause = Some(Cause::new(CauseKind::Check, id, "why"));
+        let mut runs = vec![Run { verdict: RunVerdict::Fail, cause, ..Run::default() }; failed];
+        runs.resize(5, Run { verdict: RunVerdict::Pass, ..Run::default() });
+        let mut results = Results::of(&[("test", &runs)]);
+        results.excuse_chance(3);
+        assert_eq!(
+            results.all().filter(|(_, run)| run.verdict == RunVerdict::Pass).count(),
+            passed
+        );
+    }
+}

@@ -1,0 +1,69 @@
+//! The recommended policy, and the runs that a busy machine has disturbed.
+
+use crate::{Office, notices};
+
+const RECOMMENDED: &str = "--rules=recommended a b";
+
+#[test]
+fn a_bug_that_only_the_hunt_finds_costs_a_share_of_the_usual_points() {
+    let office = Office::with(&[("a", ""), ("b", "hunt_2b=fail")]);
+    let said = office.grade(&format!("--part=2B {RECOMMENDED}"), 0);
+    assert_eq!(office.rows(), ["a,100,100,100,", "b,85,100,85,"]);
+    assert!(!said.contains("misses"), "{said}");
+    let tested = office.read("tested");
+    for kind in ["RUNS=1", "rejoin_2b", "_beyond_2b", "ALONE=off"] {
+        assert!(tested.contains(kind), "{tested}");
+    }
+    assert!(office.read("out/b/grade.md").contains("(hunt-2B)"));
+}
+
+#[test]
+fn each_part_has_secret_seeds_that_stay_the_same() {
+    let office = Office::with(&[("a", ""), ("b", "rejoin_2b=fail")]);
+    office.grade(&format!("--part=2B {RECOMMENDED}"), 0);
+    let seed_of = |part: &str| {
+        let seeds: toml::Table = office.read("out/.seeds.toml").parse().expect("TOML");
+        seeds[part].as_integer().expect("a seed").to_string()
+    };
+    let seed = seed_of("2B");
+    let first_batch = format!("SEEDS={seed}..");
+    assert_eq!(office.read("tested").matches(&first_batch).count(), 2 * 3);
+    assert!(!office.files_of("b").contains(&seed[..7]));
+
+    let builds = office.builds();
+    office.grade(&format!("--part=2B {RECOMMENDED}"), 0);
+    assert_eq!(office.builds(), builds, "nobody is tested again");
+    office.grade(&format!("--part=2A {RECOMMENDED}"), 0);
+    assert!(seed_of("2B") == seed && seed_of("2A") != seed);
+
+    office.write("out/.seeds.toml", "2B = ");
+    assert!(office.grade(&format!("--part=2B {RECOMMENDED}"), 64).contains(".seeds.toml"));
+}
+
+#[test]
+fn the_default_names_the_better_command_once() {
+    let office = Office::with(&[("a", "")]);
+    let advice = "`make grade PARTS=2B RULES=recommended` finds far more";
+    assert_eq!(office.grade("--part=2B a", 0).matches(advice).count(), 1);
+    assert_eq!(office.grade("--part=2B a", 0).matches(advice).count(), 0);
+    assert!(office.grade("--rules=recommended a", 64).contains("needs the parts too"));
+    assert!(office.grade("--rules=recommended --part=hunt-2B a", 64).contains("name only 2B"));
+}
+
+#[test]
+fn a_disturbed_run_decides_no_points() {
+    let students =
+        [("a", "rejoin_2b=busy"), ("b", "rejoin_2b=disturbed"), ("c", "rejoin_2b=twice")];
+    let office = Office::with(&students);
+    let said = office.grade("--part=2B a b c", 4);
+    assert_eq!(office.column("2B"), ["100", "", "90"]);
+    assert!(office.column("reason")[1].contains("the machine was busy when rejoin_2b ran"));
+    let [notice] = notices(&said)[..] else { panic!("{said}") };
+    assert!(notice.contains("3 runs were disturbed"), "{notice}");
+    let page = office.read("out/c/grade.md");
+    assert!(page.matches("second reason").count() == 2 && !page.contains("first reason"), "{page}");
+
+    let before = office.read("tested").lines().count();
+    office.grade("--part=2B a b c", 4);
+    assert_eq!(office.read("tested").lines().count(), before + 1, "only b is tested again");
+}
