@@ -57,6 +57,8 @@ pub enum Command {
     ZooHunt,
     /// Measures what the second look of `make test` finds.
     ZooAdvice,
+    /// Measures which bugs lose points under the recommended policy.
+    ZooGrades,
     /// Compares how often the hunt fails with how often that of an earlier release does.
     ZooRates,
     /// Counts the hunt's scenarios in which each kind of message arrives after each kind of event.
@@ -240,6 +242,7 @@ fn zoo_command(word: &str) -> Result<Command, String> {
         "explain" => Ok(Command::ZooExplain),
         "hunt" => Ok(Command::ZooHunt),
         "advice" => Ok(Command::ZooAdvice),
+        "grades" => Ok(Command::ZooGrades),
         "rates" => Ok(Command::ZooRates),
         "reach" => Ok(Command::ZooReach),
         "schedules" => Ok(Command::ZooSchedules),

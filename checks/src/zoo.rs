@@ -11,6 +11,7 @@ mod alarms;
 pub mod bugs;
 mod correct;
 mod explain;
+mod grades;
 mod hunt;
 mod page;
 mod plan;
@@ -59,6 +60,7 @@ pub fn zoo(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
         Command::ZooBugs => bugs::bugs(&runner, arguments)?,
         Command::ZooExplain => explain::explain(&runner, arguments)?,
         Command::ZooHunt => hunt::hunt(&runner, arguments)?,
+        Command::ZooGrades => grades::grades(&runner, arguments)?,
         Command::ZooAdvice => advice::advice(&runner, arguments)?,
         Command::ZooRates => rates::rates(&runner, arguments)?,
         Command::ZooReach => reach::reach(course, arguments)?,

@@ -1,8 +1,8 @@
 //! The steps that grade a small class as the staff do: with two workers, with the sandbox and the
 //! optimizer, without them, and through the two scripts for Gradescope in `docs/grading.md`.
 //!
-//! The tests are simulated, so the points do not depend on the speed of the machine. All commands
-//! share the build of the kit that `make grade` keeps.
+//! Apart from the recommended policy, the tests are simulated, so the points do not depend on the
+//! speed of the machine. All commands share the build of the kit that `make grade` keeps.
 
 use super::CheckRun;
 use super::compatibility::unpack_stored;
@@ -30,6 +30,8 @@ pub const OPTIMIZING_RULE: &str = "time_limit = 120\n";
 /// Each student hands in the reference's Raft, with another text in place of this one.
 pub const MAJORITY_CONDITION: &str = "granted < quorum(self.members().count())";
 
+const OWN_TERM_CONDITION: &str = "self.log.has(on_majority, self.term)";
+
 /// The name of each student, the text, and the start of the row in `grades.csv`.
 const SAMPLE_CLASS: [(&str, &str, &str); 3] = [
     ("broken", "granted < \"half\"", "0,100,0,it does not compile: error[E0308]: mismatched types"),
@@ -51,7 +53,7 @@ const SCRIPT_REPLACEMENTS: [(&str, &str); 5] = [
     ("/tmp/grades", "\"$TOP\"/grades"),
     ("/opt/cargo", "\"$OUR_CARGO\""),
     ("/opt/rustup", "\"$OUR_RUSTUP\""),
-    ("PARTS=2", "RULES=\"$TOP\"/grade.toml"),
+    ("PARTS=2 RULES=recommended", "RULES=\"$TOP\"/grade.toml"),
 ];
 
 const NO_SANDBOX_NOTICE: &str = "NOTICE: submissions run without a sandbox";
@@ -80,6 +82,7 @@ pub fn grade_sample_class(check: &CheckRun) -> Result<(), Problem> {
     }
     scratch.grade_class(&WITHOUT_SANDBOX)?;
     scratch.check_gradescope_scripts()?;
+    scratch.check_recommended(check)?;
     Ok(remove(&scratch.path)?)
 }
 
@@ -181,6 +184,37 @@ impl GradingFolder {
         SAMPLE_CLASS
             .iter()
             .try_for_each(|(name, _, row)| require_text(&file, &table, &format!("\n{name},{row}")))
+    }
+
+    /// The bug of figure 8 passes the graded tests of 2B, but not the rest of this policy.
+    fn check_recommended(&self, check: &CheckRun) -> Result<(), Problem> {
+        self.write_submission("careless", MAJORITY_CONDITION)?;
+        let file = "careless/raft/src/replication.rs";
+        let replication = self.read(file)?;
+        require_text(file, &replication, OWN_TERM_CONDITION)?;
+        write_file(
+            &self.path.join(file),
+            replication.replace(OWN_TERM_CONDITION, "self.is_leader()"),
+        )?;
+        write_file(&self.path.join("recommended/.seeds.toml"), "2B = 1000000000\n")?;
+        let make = |words: &[&str]| {
+            let mut make = Command::new("make");
+            make.args(words).arg(format!("OUT={}", self.path.join("recommended").display()));
+            run_and_echo(make.current_dir(root()))
+        };
+        let upload = format!("DIRS={}", self.path.join("careless").display());
+        let graded = make(&["grade", &upload, "PARTS=2B", "RULES=recommended"]);
+        let page = self.read("recommended/careless/grade.md")?;
+        if page.contains("the machine was busy when") {
+            check.skip("the recommended policy", "run this step on an idle machine");
+            return Ok(());
+        }
+        graded?;
+        require_text("grade.md", &page, "by counting replicas")?;
+        if page.contains("100 of 100") || page.contains("10000000") {
+            return Err(Problem::Found(format!("full points, or a seed, in grade.md:\n{page}")));
+        }
+        require_text("the appeal", &make(&["appeal", "STUDENT=careless"])?, "failed as it did")
     }
 
     /// An appeal needs only the grades. It shows the seed, and the same failure.

@@ -31,12 +31,20 @@ pub fn advice(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Probl
     Ok(done.join(", "))
 }
 
-/// The second look was tuned on the bugs with even numbers, so they run only if they are named.
-fn measure_bugs(runner: &ZooRunner, names: &[String]) -> Result<String, Problem> {
+/// The kit was tuned on the bugs with even numbers, so they run only if they are named.
+pub(super) fn held_out_bugs<'z>(
+    runner: &ZooRunner<'z>,
+    names: &[String],
+) -> Result<Vec<Specimen<'z>>, Problem> {
     let mut specimens = runner.chosen(Kind::Bug, names)?;
     specimens.retain(|bug| bug.patch.number % 2 == 1 || names.contains(&bug.patch.name));
     // Cargo has less to do if the bugs of one part and one base follow each other.
     specimens.sort_by_key(|bug| (&graded_part(runner, bug).name, bug.base));
+    Ok(specimens)
+}
+
+fn measure_bugs(runner: &ZooRunner, names: &[String]) -> Result<String, Problem> {
+    let specimens = held_out_bugs(runner, names)?;
     for of_lab in specimens.chunk_by(|one, next| one.patch.lab == next.patch.lab) {
         let mut results = Vec::new();
         for bug in of_lab {
@@ -52,7 +60,7 @@ fn measure_bugs(runner: &ZooRunner, names: &[String]) -> Result<String, Problem>
 }
 
 /// Some bugs name a part beyond the course, which `make test` does not grade.
-fn graded_part<'z>(runner: &ZooRunner<'z>, bug: &Specimen) -> &'z Part {
+pub(super) fn graded_part<'z>(runner: &ZooRunner<'z>, bug: &Specimen) -> &'z Part {
     let named = runner.course.parts_named(&bug.patch.part)[0];
     runner.course.parts_named(named.in_course())[0]
 }
@@ -99,7 +107,7 @@ fn check_variations(runner: &ZooRunner, names: &[String]) -> Result<String, Prob
 }
 
 /// Returns the parts that a variation must pass, and whose own crate it changes.
-fn changed_parts<'z>(runner: &ZooRunner<'z>, variation: &Specimen<'z>) -> Vec<&'z Part> {
+pub(super) fn changed_parts<'z>(runner: &ZooRunner<'z>, variation: &Specimen<'z>) -> Vec<&'z Part> {
     let patch = variation.patch;
     let names = tested(runner, variation).into_iter();
     let all: Vec<&Part> = names.flat_map(|(name, _)| runner.course.parts_named(name)).collect();

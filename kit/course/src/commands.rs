@@ -106,6 +106,7 @@ pub const COMMANDS: &[Command] = &[
     target("zoo-schedules", Checks, "seeded patches"),
     target("zoo-hunt", Checks, "patches"),
     target("zoo-advice", Checks, "patches"),
+    target("zoo-grades", Checks, "seeded patches"),
     target("zoo-rates", Checks, "patches"),
     target("zoo-explain", Checks, "patches"),
     target("zoo-several", Checks, "seeded"),
