@@ -9,6 +9,7 @@
 pub mod appeal;
 mod copies;
 mod names;
+mod policy;
 mod results;
 mod rules;
 #[cfg(test)]
@@ -26,11 +27,10 @@ pub(crate) use testing::limits;
 use crate::folder_lock::FolderLock;
 use crate::work_tree::target_directory;
 use copies::comparison;
-use course::{Course, Part};
+use course::Course;
 use handout::files::normalize;
 use handout::problem::Problem;
 use handout::through::Through;
-use labos::shell::quoted;
 use limits::TestLimits;
 use results::corrections::Corrections;
 use results::exports::{Exports, Settings};
@@ -131,7 +131,9 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
     let of_folder = check_output_folder(&out, &target_directory()).map_err(Problem::Usage)?;
     let _lock = FolderLock::acquire(&out)?;
     saved_grades::check_edition(&out).map_err(Problem::Usage)?;
-    let of_columns = gradebook.as_ref().map(|it| it.check_columns(course, &Exports::load(&out)));
+    let exports = Exports::load(&out);
+    let has_uploads = !arguments.paths.is_empty();
+    let of_columns = gradebook.as_ref().map(|it| it.check_columns(course, &exports, has_uploads));
     let of_columns = of_columns.transpose().map_err(Problem::Usage)?;
     let saved = saved_grades::load_all(&out);
     let mut assigned =
@@ -143,10 +145,9 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
     notices.extend(rules.replaced_points_notice(course));
     notices.extend(of_columns.into_iter().flatten());
     notices.iter().chain(&limits.notices).for_each(print_notice);
-    if rules.recommended.is_some() && !works.is_empty() {
-        rules.recommended = Some(recommended::first_seeds(&parts, &out).map_err(Problem::Usage)?);
+    if !works.is_empty() {
+        policy::prepare(&mut rules, course, arguments, &saved, &out).map_err(Problem::Usage)?;
     }
-    warn_of_default(arguments, &parts, &saved);
     let baseline = Baseline::begin(&out, &saved)?;
 
     let handout = restricted_handout(course)?;
@@ -182,29 +183,14 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
     outcome
 }
 
-/// Says what the default misses, when it grades these parts for the first time.
-fn warn_of_default(arguments: &Arguments, parts: &[&Part], saved: &[Grade]) {
-    let is_graded = |part: &&Part| saved.iter().any(|grade| grade.part(&part.name).is_some());
-    let mut names = Vec::from_iter(parts.iter().map(|part| part.in_course()));
-    names.dedup();
-    if arguments.rules.is_none() && !parts.iter().any(is_graded) {
-        eprintln!(
-            "By default, each test runs once, which misses about half of the bugs. \
-             `make grade PARTS={} RULES={}` finds far more.",
-            quoted(&names.join(" ")),
-            recommended::NAME
-        );
-    }
-}
-
 fn notice_of_busy_machine(graded: &[Graded]) -> Option<String> {
     let count: usize = graded.iter().map(|student| student.disturbed_runs).sum();
     let runs = if count == 1 { "1 run was".to_owned() } else { format!("{count} runs were") };
     (count > 0).then(|| {
         format!(
-            "the machine was busy: {runs} disturbed and repeated. If a repetition was disturbed \
-             too, its part is not graded, and the same command tests it again. Use an idle \
-             machine, and JOBS=1"
+            "the machine was busy: {runs} disturbed. If no repetition could settle the points, \
+             the part is not graded, and the same command tests it again. Use an idle machine, \
+             and JOBS=1"
         )
     })
 }

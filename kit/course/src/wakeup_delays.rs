@@ -53,6 +53,9 @@ pub struct WakeupDelays {
     pub others_share: Option<f64>,
     /// The share that the test's process used in those seconds. Earlier releases did not store it.
     pub own_share: Option<f64>,
+    /// The sum of the delays, as a share of those seconds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub delay_share: Option<f64>,
     /// `None` if the test has failed in another way, for example with too many RPCs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub missed_limit: Option<MissedLimit>,
@@ -92,7 +95,7 @@ impl WakeupDelays {
         (!has_long_delay && !has_too_little_time).then_some(seconds)
     }
 
-    fn were_others_busy(&self) -> bool {
+    pub fn were_others_busy(&self) -> bool {
         self.others_share.is_some_and(|share| share >= BUSY_CPU_SHARE)
     }
 
@@ -143,6 +146,7 @@ mod tests {
             late_wakeups: 31,
             others_share: Some(0.9),
             own_share: Some(0.1),
+            delay_share: None,
             missed_limit: limit.map(|seconds| MissedLimit { seconds, late_seconds }),
         }
     }

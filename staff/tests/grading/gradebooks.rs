@@ -145,6 +145,8 @@ fn a_correction_is_named_until_a_roster_shows_it() {
     office.write("out/corrections.csv", CORRECTION);
     office.grade("--part=2A --roster=r.csv", 0);
     let notice = "the roster does not show the corrected points of 2A for A_11";
+    office.write("section.csv", &ROSTER.replace("A,11,S,- see appeal,85.00,\n", ""));
+    office.grade("--part=2B c/b_12_502_raft.zip --roster=section.csv", 0);
     assert!(office.grade("--part=2B c --roster=r.csv", 0).contains(notice));
     office.write("r.csv", &ROSTER.replace("85.00", "80.00"));
     assert!(!office.grade("--part=2B c --roster=r.csv", 0).contains(notice));
@@ -163,4 +165,24 @@ fn a_broken_late_upload_is_named_with_the_points_that_it_replaces() {
     let fall = "A_11 in 2A from 100 (a_11_501_raft.zip) to 0 (a_LATE_11_900_raft, late)";
     assert!(said.contains(fall) && said.contains("2A 0 late (was 100): "), "{said}");
     assert!(!office.grade("--part=2A late --roster=r.csv", 0).contains("have fallen"));
+}
+
+#[test]
+fn a_forgotten_part_is_refused_for_a_whole_lab_and_in_moodle() {
+    let office = office();
+    office.write("r.csv", "id,name,Lab 2,Lab 3\n11,A,,\n12,B,,\n");
+    let mut staff = office.command("--part=2 c --roster=r.csv --out=out");
+    assert!(expect_exit(staff.arg("--column=Lab 3"), 64).contains("its heading names Lab 3"));
+
+    let grade = |part: &str, participant: u32, exit_code| {
+        let upload = format!("Al_{participant}_assignsubmission_file");
+        office.write(&format!("{upload}/raft/src/lib.rs"), "");
+        let headings = "Identifier,Full name,Email address,Grade";
+        office.write("r.csv", &format!("{headings}\nParticipant {participant},Al,al@example.edu,"));
+        office.grade(&format!("--part={part} {upload} --roster=r.csv"), exit_code)
+    };
+    grade("2A", 1, 0);
+    assert!(grade("2A", 2, 64).contains("exported to another assignment's worksheet"));
+    assert!(grade("2B", 1, 64).contains("it last received 2A"));
+    assert_eq!(notices(&grade("2B", 2, 0)), [""; 0]);
 }

@@ -36,8 +36,12 @@ fn each_part_has_secret_seeds_that_stay_the_same() {
     office.grade(&format!("--part=2A {RECOMMENDED}"), 0);
     assert!(seed_of("2B") == seed && seed_of("2A") != seed);
 
-    office.write("out/.seeds.toml", "2B = ");
-    assert!(office.grade(&format!("--part=2B {RECOMMENDED}"), 64).contains(".seeds.toml"));
+    assert!(office.grade("--part=2B b", 64).contains("come from RULES=recommended"));
+    for damaged in ["2B = ", ""] {
+        office.write("out/.seeds.toml", damaged);
+        assert!(office.grade(&format!("--part=2B {RECOMMENDED}"), 64).contains(".seeds.toml"));
+    }
+    office.grade(&format!("--part=2B --force {RECOMMENDED}"), 0);
 }
 
 #[test]

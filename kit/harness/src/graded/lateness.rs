@@ -45,7 +45,7 @@ struct WakeUpStatistics {
     late_periods: CpuUsage,
     /// The length of those periods, and this process's CPU time in them, per core.
     late_time: Duration,
-    own_time: Duration,
+    own_time: Option<Duration>,
     last_wake_up: Option<Instant>,
 }
 
@@ -124,9 +124,9 @@ impl WakeUpStatistics {
             if let Some((before, after)) = before.cores.zip(after.cores) {
                 self.late_periods.add(&before, &after);
             }
+            self.late_time += now.duration_since(began);
             if let Some((before, after)) = before.own.zip(after.own) {
-                self.late_time += now.duration_since(began);
-                self.own_time += after.saturating_sub(before);
+                *self.own_time.get_or_insert_default() += after.saturating_sub(before);
             }
         }
         self.late_in_period = false;
@@ -143,13 +143,15 @@ impl WakeUpStatistics {
     }
 
     fn lateness(&self) -> WakeupDelays {
+        let share = |time: Duration| {
+            (!self.late_time.is_zero()).then(|| time.div_duration_f64(self.late_time))
+        };
         WakeupDelays {
             worst_seconds: self.worst.as_secs_f64(),
             late_wakeups: self.late_wakeups.len() as u64,
             others_share: self.late_periods.others_share(),
-            own_share: (!self.late_time.is_zero())
-                .then(|| self.own_time.div_duration_f64(self.late_time))
-                .or(self.late_periods.own_share()),
+            own_share: self.own_time.and_then(share).or(self.late_periods.own_share()),
+            delay_share: share(self.late_wakeups.iter().map(|(_, delay)| *delay).sum()),
             missed_limit: None,
         }
     }

@@ -32,17 +32,26 @@ pub struct Export {
     pub settings: Settings,
     pub maximum: f64,
     pub points: Points,
-    /// The column that has these points, unless its name says nothing or it has received another
-    /// part since. Release 2026.9 recorded only the setting `COLUMN`.
+    /// The column that has these points, unless it cannot be recognized, or has received another
+    /// part since.
     #[serde(default = "unrecorded")]
-    pub column: Option<String>,
+    pub column: Option<ColumnName>,
     /// The cells that a correction has changed, and that no roster has shown yet.
     #[serde(default, skip_serializing_if = "Points::is_empty")]
     pub awaited: Points,
 }
 
-fn unrecorded() -> Option<String> {
-    Some(String::new())
+/// What a later command recognizes a column by.
+#[derive(Debug, Default, Clone, PartialEq, Serialize, Deserialize)]
+pub struct ColumnName {
+    pub heading: String,
+    /// All of Moodle's worksheets have the same heading, but each numbers its participants anew.
+    pub participants: Vec<String>,
+}
+
+/// Release 2026.9 recorded only the setting `COLUMN`.
+fn unrecorded() -> Option<ColumnName> {
+    Some(ColumnName::default())
 }
 
 impl Exports {
@@ -53,7 +62,8 @@ impl Exports {
         let mut exports = exports.filter(|it| it.version == FORMAT_VERSION).unwrap_or_default();
         for export in exports.parts.values_mut().filter(|it| it.column == unrecorded()) {
             let setting = export.settings.iter().find(|(name, _)| name == "COLUMN");
-            export.column = setting.map(|(_, heading)| heading.clone());
+            let heading = setting.map(|(_, heading)| heading.clone());
+            export.column = heading.map(|heading| ColumnName { heading, participants: Vec::new() });
         }
         exports
     }

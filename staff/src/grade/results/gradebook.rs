@@ -37,7 +37,7 @@ impl<'g> Gradebook<'g> {
         parts: &[&'g Part],
         heading: Option<&str>,
     ) -> Result<Gradebook<'g>, String> {
-        let deliberate = heading.and_then(|it| it.strip_prefix(&format!("{}=", joined(parts))));
+        let deliberate = guard::deliberate_heading(heading.unwrap_or_default(), parts)?;
         let is_deliberate = deliberate.is_some();
         let heading = deliberate.or(heading);
         let mut table = roster.table.clone();

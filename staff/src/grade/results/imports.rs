@@ -41,22 +41,30 @@ fn not_imported(
     part: &str,
     export: &mut Export,
 ) -> Option<String> {
-    let column = export.column.as_deref().and_then(|name| gradebook.find_column(name));
-    if let Some(column) = column {
-        export.awaited.retain(|row, points| {
-            let student = tables.listed.iter().position(|listed| listed.name == *row);
-            student.is_some_and(|it| number(gradebook.cell(it, column)) != number(points))
-        });
-    }
-    let rows = Vec::from_iter(export.awaited.keys().map(String::as_str)).join(", ");
+    let column = export.column.as_ref().and_then(|name| gradebook.find_column(name));
+    let student = |row: &String| tables.listed.iter().position(|listed| listed.name == *row);
+    let mut rows = Vec::new();
+    export.awaited.retain(|row, points| match (column, student(row)) {
+        (Some(column), Some(student)) => {
+            let has_arrived = number(gradebook.cell(student, column)) == number(points);
+            rows.extend((!has_arrived).then(|| row.clone()));
+            !has_arrived
+        }
+        // This may be the roster of another section.
+        (Some(_), None) => true,
+        // No later roster can show more than this one, so one notice must do.
+        (None, _) => {
+            rows.push(row.clone());
+            false
+        }
+    });
+    let rows = rows.join(", ");
     if rows.is_empty() {
         return None;
     }
     let what = if column.is_some() {
         format!("the roster does not show the corrected points of {part} for {rows}")
     } else {
-        // No later roster can show more than this one.
-        export.awaited.clear();
         format!("this command replaces a {GRADEBOOK_FILE} that corrected {part} for {rows}")
     };
     Some(format!(

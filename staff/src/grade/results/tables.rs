@@ -119,8 +119,9 @@ impl Tables<'_> {
     ) {
         for column in &gradebook.columns {
             let name = gradebook.name_of_column(column.position);
-            let earlier = exports.parts.values_mut().filter(|it| it.column == name);
-            earlier.for_each(|export| export.column = None);
+            for earlier in exports.parts.values_mut() {
+                earlier.column.take_if(|it| gradebook.find_column(it) == Some(column.position));
+            }
             for part in &column.parts {
                 let awaited = exports.parts.remove(&part.name).unwrap_or_default().awaited;
                 let is_corrected = |row: &String| {

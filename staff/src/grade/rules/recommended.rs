@@ -82,22 +82,28 @@ pub fn pieces<'c>(
 
 /// Reads the seeds of these parts from the folder of the grades, and draws those that it lacks.
 /// Each part has its own, so that publishing them tells nothing about a later deadline.
-pub fn first_seeds(parts: &[&Part], out: &Path) -> Result<FirstSeeds, String> {
+///
+/// The parts in `graded` have been graded with seeds, so they must have theirs.
+pub fn first_seeds(parts: &[&Part], graded: &[&str], out: &Path) -> Result<FirstSeeds, String> {
     let file = out.join(SEEDS_FILE);
     let text = match fs::read(&file) {
         Ok(bytes) => super::text::decode(&bytes),
         Err(error) if error.kind() == ErrorKind::NotFound => String::new(),
         Err(error) => return Err(about(&file)(error)),
     };
-    let advice = "restore it, or delete it and grade the whole class again";
+    let advice = "restore the file, or delete it and grade the whole class again with FORCE=1";
     let damaged = |error: toml::de::Error| format!("{}; {advice}", error.message());
     let mut seeds: FirstSeeds = toml::from_str(&text).map_err(damaged).map_err(about(&file))?;
+    if let Some(lost) = graded.iter().find(|name| !seeds.contains_key(**name)) {
+        return Err(format!("{} lacks the seed of {lost}: {advice}", file.display()));
+    }
     let known = seeds.len();
     for part in parts {
         if !seeds.contains_key(&part.name) {
             let random =
-                getrandom::u32().map_err(|error| format!("cannot draw a seed: {error}"))?;
-            seeds.insert(part.name.clone(), LOWEST_SEED + u64::from(random / 2));
+                getrandom::u64().map_err(|error| format!("cannot draw a seed: {error}"))?;
+            // TOML has only 63 bits. They are still too many for a student to try.
+            seeds.insert(part.name.clone(), LOWEST_SEED + random / 4);
         }
     }
     if seeds.len() > known {

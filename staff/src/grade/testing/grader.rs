@@ -17,7 +17,7 @@ use crate::grade::uploads::origin::Origin;
 use crate::grade::uploads::submission::SubmissionError;
 use crate::parallel;
 use crate::results::Results;
-use course::Part;
+use course::{Part, Run, RunVerdict};
 use handout::tree::Tree;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
@@ -145,7 +145,9 @@ impl<'g> Grader<'g> {
             }
         }
         let runs = found.values().flatten().flatten().flat_map(Results::all);
-        let disturbed_runs = runs.filter(|(_, run)| run.again).count();
+        let is_doubtful =
+            |run: &Run| run.verdict == RunVerdict::Undecided && run.lateness.is_some();
+        let disturbed_runs = runs.filter(|(_, run)| run.again || is_doubtful(run)).count();
         Grade { needs_review: grade.score.is_none() && is_incomplete, disturbed_runs, ..grade }
     }
 

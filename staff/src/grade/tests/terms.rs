@@ -82,7 +82,7 @@ impl Term {
         let out = self.folder.at("out");
         let roster = Roster::of(self.service.clone())?;
         let gradebook = Gradebook::new(&roster, &parts, Some(self.headings[column]))?;
-        gradebook.check_columns(&course, &Exports::load(&out))?;
+        gradebook.check_columns(&course, &Exports::load(&out), upload.is_some())?;
         let saved = load_all(&out);
         let assigned =
             rows::assign(class::read(&[], &|_, _| false)?, Some(&roster), &saved, &parts)?;

@@ -3,11 +3,14 @@
 use crate::grade::rules::{GradingRules, ScoringUnit};
 use crate::grade::sanitize::one_line;
 use crate::results::Results;
-use course::{Part, Run, RunVerdict, Test};
+use course::{Part, Run, RunVerdict, Test, WakeupDelays};
 use std::thread::available_parallelism;
 
-/// A test that uses this share of the cores that it may use can delay its own threads.
-const OWN_LOAD: f64 = 0.5;
+/// Under a quota, a test that uses this share of it delays its own threads.
+const SHARE_OF_QUOTA: f64 = 0.5;
+
+/// The system counts CPU time in hundredths of a second, so a full load may look a little smaller.
+const FULL_LOAD: f64 = 0.9;
 
 /// Returns the reason if these results do not show what a part is worth.
 pub fn why_unknown(part: &Part, rules: &GradingRules, found: &[Results]) -> Option<String> {
@@ -21,7 +24,7 @@ pub fn why_unknown(part: &Part, rules: &GradingRules, found: &[Results]) -> Opti
         let failures = concerned.flat_map(|other| deciding(results.runs(&other.name)));
         let failures = Vec::from_iter(failures.filter(|run| run.verdict.is_failure()));
         let is_undecided = |run: &&Run| {
-            run.verdict == RunVerdict::Undecided && failures.is_empty() && !fills_quota(run)
+            run.verdict == RunVerdict::Undecided && failures.is_empty() && !has_delayed_itself(run)
         };
         let of_kit = runs.iter().find(|run| run.verdict == RunVerdict::Kit);
         if let Some(Run { what, .. }) = of_kit.or(runs.iter().find(is_undecided)) {
@@ -51,27 +54,43 @@ fn deciding(runs: &[Run]) -> impl Iterator<Item = &Run> {
 /// Whether a run has failed, and the machine may be the reason.
 ///
 /// A solution cannot bring that about. Its repetition runs alone, so the other processes are not
-/// its own. If it keeps the cores busy itself, the runner sees that in the test's share.
+/// its own, and its own load shows in its CPU time.
 fn is_disturbed(run: &Run) -> bool {
-    run.why_again().is_some() && !fills_quota(run)
+    run.why_again().is_some() && !has_delayed_itself(run)
 }
 
-/// Under a CPU quota, as in a container, even a solution that spins has a small share of the
-/// machine. The runner cannot tell that from a pause.
-fn fills_quota(run: &Run) -> bool {
-    let usable = available_parallelism().map_or(1, usize::from);
-    let own_share = run.lateness.and_then(|delays| delays.own_share);
-    let cores = own_share.zip(labos::usage::cores());
-    cores.is_some_and(|(own_share, cores)| fills(own_share, cores.into(), usable as f64))
+fn has_delayed_itself(run: &Run) -> bool {
+    let usable = available_parallelism().map_or(1, usize::from) as f64;
+    let cores = labos::usage::cores().map_or(usable, f64::from);
+    run.lateness.is_some_and(|delays| is_own_load(&delays, cores, usable))
 }
 
-fn fills(own_share: f64, cores: f64, usable_cores: f64) -> bool {
-    usable_cores < cores && own_share * cores >= OWN_LOAD * usable_cores
+/// The runner gives a student the benefit of the doubt whenever a test has used less than half of
+/// the machine. A grade must not, because a solution may spin in bursts, or under a CPU quota.
+fn is_own_load(delays: &WakeupDelays, cores: f64, usable_cores: f64) -> bool {
+    let Some(own_share) = delays.own_share else { return false };
+    let share_of_usable = own_share * cores / usable_cores;
+    // A test's threads delay another one only while they occupy every core that it may use.
+    let covers_delays = delays.delay_share.is_some_and(|late| share_of_usable >= FULL_LOAD * late);
+    let fills_quota = usable_cores < cores && share_of_usable >= SHARE_OF_QUOTA;
+    fills_quota || covers_delays && !delays.were_others_busy()
 }
 
 #[test]
-fn only_a_test_that_uses_half_of_a_quota_fills_it() {
-    assert!(fills(2.0 / 64.0, 64.0, 2.0));
-    assert!(!fills(0.2 / 64.0, 64.0, 2.0));
-    assert!(!fills(0.5, 2.0, 2.0), "without a quota, the runner has compared the shares");
+fn a_test_has_delayed_itself_only_if_its_work_explains_the_delays() {
+    for (what, [others, own, late], cores, is_own) in [
+        ("bursts", [0.0, 0.3, 0.25], 2.0, true),
+        ("a pause", [0.0, 0.05, 0.45], 2.0, false),
+        ("other programs", [0.9, 0.1, 0.05], 2.0, false),
+        ("spinning under a quota", [0.9, 2.0 / 64.0, 0.5], 64.0, true),
+        ("waiting under a quota", [0.9, 0.2 / 64.0, 0.05], 64.0, false),
+    ] {
+        let delays = WakeupDelays {
+            others_share: Some(others),
+            own_share: Some(own),
+            delay_share: Some(late),
+            ..WakeupDelays::default()
+        };
+        assert_eq!(is_own_load(&delays, cores, 2.0), is_own, "{what}");
+    }
 }
