@@ -3,7 +3,7 @@
 use crate::doubts::Agreement;
 use crate::elections::{is_up_to_date, vote_for_short_log};
 use crate::group::{Truth, candidates_end};
-use crate::life::Life;
+use crate::incarnation::IncarnationHistory;
 use crate::logs::wrong_entries;
 use crate::server::{Found, Request, Server, has_all, has_entry};
 use crate::{Blame, Fault, Value};
@@ -22,7 +22,7 @@ struct Exchange<'r> {
     /// The number of the reply's event, and its time.
     answered: u64,
     at: f64,
-    life: &'r Life<'r>,
+    history: &'r IncarnationHistory<'r>,
     /// The states since the request has arrived. Never empty.
     states: Vec<&'r State>,
     /// Those in the request's term.
@@ -43,11 +43,11 @@ pub(crate) fn check<'r>(
     if request.fact.kind().reply() != Some(reply.kind()) || *reply == Fact::Other {
         return Vec::new();
     }
-    let states = server.life.states_between(request.arrived, answered);
+    let states = server.history.states_between(request.arrived, answered);
     let term = request.fact.term();
     let current = states.iter().copied().filter(|state| state.term == term).collect();
     let at = event.at.as_secs_f64();
-    let exchange = Exchange { request, answered, at, life: server.life, states, current };
+    let exchange = Exchange { request, answered, at, history: server.history, states, current };
     if !exchange.current.is_empty() {
         agreement.confirm(Variable::Term);
     }
@@ -62,10 +62,10 @@ pub(crate) fn check<'r>(
         _ => exchange.follows(truth),
     };
     let blame_step = |fault: Fault| {
-        let found = fault.in_step(server.life.step_handling(request.arrived, answered));
+        let found = fault.in_step(server.history.step_handling(request.arrived, answered));
         Found { handles: Some(request.arrived), ..found }
     };
-    let fault = fault.filter(|_| !server.life.may_hide_states(request.arrived, answered));
+    let fault = fault.filter(|_| !server.history.may_hide_states(request.arrived, answered));
     // What the state never had cannot be missing from the disk.
     let is_true = fault.as_ref().is_none_or(|fault| {
         matches!(fault.blame, Blame::Missing(Variable::Timer | Variable::Commit | Variable::Role))
@@ -131,7 +131,7 @@ impl<'r> Exchange<'r> {
     fn refused_vote(&self, server: &Server, truth: &Truth) -> Option<Fault> {
         let end = candidates_end(self.request.fact)?;
         // Another message may have brought the term, after this request was ignored.
-        let step = self.life.step_handling(self.request.arrived, self.answered)?;
+        let step = self.history.step_handling(self.request.arrived, self.answered)?;
         let has_adopted = step.before.term < self.term() && step.after.term == self.term();
         let is_free = |state: &&State| state.vote.is_none() && is_up_to_date(end, state);
         let is_needless = has_adopted
@@ -157,7 +157,7 @@ impl<'r> Exchange<'r> {
         let commit = append.commit.min(append.previous_index);
         let is_behind = |state: &State| state.commit.max(state.log.snapshot_index) < commit;
         let stays_behind = || {
-            let later = self.life.changes_after(self.answered);
+            let later = self.history.changes_after(self.answered);
             let mut behind = later.take_while(|change| is_behind(change.after));
             behind.any(|change| self.is_long_after(change.step.at, truth))
         };
@@ -216,7 +216,7 @@ impl<'r> Exchange<'r> {
         if self.states.iter().any(|state| state.timer != Some(timer)) {
             return None;
         }
-        let mut later = self.life.changes_after(self.answered);
+        let mut later = self.history.changes_after(self.answered);
         let next = later
             .find(|change| change.after.timer != Some(timer) || change.after.term > self.term())?;
         let stands = next.after.role == Role::Candidate && self.is_long_after(next.step.at, truth);

@@ -1,7 +1,7 @@
 //! The rules for a step's changes of matchIndex, nextIndex, commitIndex and lastApplied.
 
 use crate::group::Truth;
-use crate::life::Change;
+use crate::incarnation::Change;
 use crate::logs::wrong_entries;
 use crate::server::{Server, has_all, has_entry};
 use crate::{Blame, Fault};
@@ -35,7 +35,7 @@ fn match_index<'r>(server: &Server<'r>, truth: &Truth, change: Change<'r>) -> Op
         let is_true = is_covered || peer_has(server, truth, after, *peer, *index);
         let is_used = || {
             server
-                .life
+                .history
                 .state_in_use(change)
                 .is_some_and(|used| used.match_of(*peer) == Some(*index))
         };
@@ -58,7 +58,10 @@ fn next_index<'r>(server: &Server<'r>, change: Change<'r>) -> Option<Fault> {
     let is_wrong = |(peer, index): &&(usize, u64)| {
         let is_new = before.next_of(*peer) != Some(*index);
         let is_used = || {
-            server.life.state_in_use(change).is_some_and(|used| used.next_of(*peer) == Some(*index))
+            server
+                .history
+                .state_in_use(change)
+                .is_some_and(|used| used.next_of(*peer) == Some(*index))
         };
         *peer != server.me && is_new && !(1..=last.saturating_add(1)).contains(index) && is_used()
     };

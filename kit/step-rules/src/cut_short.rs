@@ -14,15 +14,15 @@
 //! raises commitIndex too far, panics, and would have lowered it in the next line, it is blamed.
 
 use crate::group::Truth;
-use crate::life::Change;
+use crate::incarnation::Change;
 use crate::server::Server;
 use crate::{Departure, Fault, commits, elections, logs};
 use trace::{Entries as _, Fact, Role};
 
 /// Returns the departures of the step that a panic has ended after this event, if there is one.
 pub(crate) fn check(server: &Server, truth: &Truth, event: u64) -> Vec<Departure> {
-    let is_due = |change: &Change| change.step.until == event && event < server.life.crashed;
-    let Some(change) = server.life.cut_short.filter(is_due) else { return Vec::new() };
+    let is_due = |change: &Change| change.step.until == event && event < server.history.crashed;
+    let Some(change) = server.history.cut_short.filter(is_due) else { return Vec::new() };
     let faults = [
         elections::check(server, truth, change).filter(|it| stays_in_election(it, server, change)),
         logs::check(server, truth, change).filter(|it| stays_in_log(it, server, change)),

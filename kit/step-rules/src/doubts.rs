@@ -1,7 +1,7 @@
 //! Whether the view can be trusted. A server makes its messages from its real state, so a view that
 //! is right agrees with some of them, even if the code has a bug.
 
-use crate::life::Change;
+use crate::incarnation::Change;
 use crate::{Departure, Fault};
 use course::SortedSet;
 use trace::states::{Record, State, Variable};

@@ -2,7 +2,7 @@
 //! thread, so a duty counts only if it stays open for a long time, or after many messages.
 
 use crate::group::Truth;
-use crate::life::Change;
+use crate::incarnation::Change;
 use crate::server::{Found, Reply, Server};
 use crate::{Blame, Fault};
 use course::{SortedMap, SortedSet};

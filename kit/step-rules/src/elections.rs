@@ -1,7 +1,7 @@
 //! The rules for a step's changes of currentTerm, votedFor, the role and the election timer.
 
 use crate::group::{Truth, candidates_end};
-use crate::life::Change;
+use crate::incarnation::Change;
 use crate::server::Server;
 use crate::{Blame, Fault, Value};
 use trace::states::{State, Variable};
@@ -157,7 +157,7 @@ fn reset_by_refusal(server: &Server, change: Change) -> Option<Fault> {
     let blame = Blame::Decision(Variable::Timer);
     let message = server.message_of(change)?;
     // A handler may accept a request in one critical section, and reset the timer in the next.
-    let mut states = server.life.states_between(change.step.handles?, change.step.until + 1);
+    let mut states = server.history.states_between(change.step.handles?, change.step.until + 1);
     states.retain(|state| state.term == message.term());
     match *message {
         Fact::AppendEntries { term, .. } | Fact::InstallSnapshot { term, .. } => {

@@ -1,7 +1,7 @@
 //! Takes the events and the steps of one group in their order, and passes each to its rules.
 
 use crate::doubts::Agreement;
-use crate::life::{Change, Life};
+use crate::incarnation::{Change, IncarnationHistory};
 use crate::members::Members;
 use crate::server::{Found, Reply, Request, Server, has_entry};
 use crate::{
@@ -52,7 +52,7 @@ pub(crate) struct Truth<'r> {
 struct Walk<'r> {
     first: usize,
     truth: Truth<'r>,
-    lives: SortedMap<Incarnation, &'r Life<'r>>,
+    histories: SortedMap<Incarnation, &'r IncarnationHistory<'r>>,
     /// The latest incarnation of each server.
     servers: SortedMap<usize, Server<'r>>,
     departures: Vec<Departure>,
@@ -89,16 +89,17 @@ impl<'r> Group<'r> {
     }
 
     pub(crate) fn judge(&self, agreement: &mut Agreement) -> Vec<Departure> {
-        let mut lives = Life::all(self.events, self.records);
-        lives.retain(|life| self.numbers.contains(&life.incarnation.server));
-        let mut steps: Vec<Change> = lives.iter().flat_map(|life| &life.steps).copied().collect();
+        let mut histories = IncarnationHistory::all(self.events, self.records);
+        histories.retain(|history| self.numbers.contains(&history.incarnation.server));
+        let mut steps: Vec<Change> =
+            histories.iter().flat_map(|history| &history.steps).copied().collect();
         sorted::sort_by(&mut steps, |a, b| {
             a.step.until.cmp(&b.step.until).then(a.step.at.total_cmp(&b.step.at))
         });
         let mut walk = Walk {
             first: self.numbers.start,
             truth: self.truth(&steps),
-            lives: lives.iter().map(|life| (life.incarnation, life)).collect(),
+            histories: histories.iter().map(|history| (history.incarnation, history)).collect(),
             servers: SortedMap::new(),
             departures: Vec::new(),
             latest: SortedMap::new(),
@@ -153,12 +154,12 @@ impl<'r> Walk<'r> {
             return self.on_start(me, incarnation, event);
         }
         let server = self.servers.get_mut(&me);
-        let Some(server) = server.filter(|server| server.life.incarnation == incarnation) else {
+        let Some(server) = server.filter(|server| server.history.incarnation == incarnation) else {
             return;
         };
         note_input(server, event, self.first);
         note_sender(server, event, self.first, &self.truth);
-        if event.number > server.life.known_until {
+        if event.number > server.history.known_until {
             return;
         }
         let found = match &event.what {
@@ -177,10 +178,10 @@ impl<'r> Walk<'r> {
         for departure in own.take_while(|it| it.last_state.is_some()) {
             departure.last_state = None;
         }
-        let Some(life) = self.lives.get(&new).copied() else { return };
-        let mut server = Server::new(me, life);
+        let Some(history) = self.histories.get(&new).copied() else { return };
+        let mut server = Server::new(me, history);
         let found = restarts::check(&mut server, earlier.as_ref(), &self.truth);
-        self.truth.states[me] = Some(life.start);
+        self.truth.states[me] = Some(history.start);
         if let Some(earlier) = earlier {
             self.truth.forget_lost_commits(&earlier);
         }
@@ -191,7 +192,7 @@ impl<'r> Walk<'r> {
     fn on_step(&mut self, change: Change<'r>, agreement: &mut Agreement) {
         let me = change.step.server.server - self.first;
         let server = self.servers.get_mut(&me);
-        let Some(server) = server.filter(|server| server.life.incarnation == change.step.server)
+        let Some(server) = server.filter(|server| server.history.incarnation == change.step.server)
         else {
             return;
         };
@@ -199,7 +200,7 @@ impl<'r> Walk<'r> {
         self.truth.states[me] = Some(change.after);
         self.truth.states_by_term.insert((change.after.term, me), change.after);
         let truth = &self.truth;
-        let is_judged = change.step.until < server.life.crashed;
+        let is_judged = change.step.until < server.history.crashed;
         let mut found = Vec::new();
         if is_judged && change.step.state.is_some() {
             let faults = [
@@ -219,7 +220,8 @@ impl<'r> Walk<'r> {
 
     fn on_time(&mut self, event: &Event) {
         let now = event.at.as_secs_f64();
-        let servers = self.servers.values().filter(|server| event.number < server.life.known_until);
+        let servers =
+            self.servers.values().filter(|server| event.number < server.history.known_until);
         let overdue = servers.filter_map(|server| {
             let duty = server.duties.overdue(now, &self.truth);
             Some((server.me, duty.or_else(|| waits::overdue(server, &self.truth, now))?))
@@ -239,7 +241,7 @@ impl<'r> Walk<'r> {
     ) {
         for found in found {
             let Some(server) = self.servers.get(&me) else { return };
-            let kind = (server.life.incarnation, found.fault.id);
+            let kind = (server.history.incarnation, found.fault.id);
             let is_same = |known: &&mut Departure| {
                 let step = known.step.as_ref().map(|(step, ..)| step);
                 known.fault == found.fault && step == found.change.map(|change| change.step)
@@ -275,7 +277,7 @@ fn note_input<'r>(server: &mut Server<'r>, event: &'r Event, first: usize) {
             server.on_reply(number, event.at.as_secs_f64(), reply);
         }
         EventKind::Saved { .. } => {
-            server.saved = server.life.states_before(number).next().unwrap_or(server.saved);
+            server.saved = server.history.states_before(number).next().unwrap_or(server.saved);
             server.saves.push(number);
         }
         EventKind::TookSnapshot { index, .. } => _ = server.snapshots_taken.insert(*index),
@@ -340,10 +342,10 @@ impl Truth<'_> {
     /// A server that is a majority by itself may go on committing while it crashes. Such an entry
     /// was never saved, so another one may take its place.
     fn forget_lost_commits(&mut self, crashed: &Server) {
-        let life = crashed.life;
-        let finished = life.changes_before(life.crashed).iter();
-        let finished = finished.rev().find(|change| change.step.until < life.crashed);
-        let certain = finished.map_or(life.start, |change| change.after).commit;
+        let history = crashed.history;
+        let finished = history.changes_before(history.crashed).iter();
+        let finished = finished.rev().find(|change| change.step.until < history.crashed);
+        let certain = finished.map_or(history.start, |change| change.after).commit;
         let doubtful = self.committed.iter().map(|(index, term)| (*index, *term));
         let doubtful = doubtful.filter(|(index, _)| *index > certain);
         let is_kept = |index, term| (0..self.servers).any(|server| self.has(server, index, term));

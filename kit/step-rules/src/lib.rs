@@ -34,7 +34,7 @@ mod duties;
 mod elections;
 mod group;
 mod harm;
-mod life;
+mod incarnation;
 mod logs;
 mod members;
 mod outputs;

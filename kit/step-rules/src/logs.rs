@@ -2,7 +2,7 @@
 //! adds needs a reason, so a design may do in several steps what the paper does in one.
 
 use crate::group::Truth;
-use crate::life::Change;
+use crate::incarnation::Change;
 use crate::server::{Server, has_entry};
 use crate::{Blame, Fault};
 use std::iter::successors;

@@ -1,7 +1,7 @@
 //! The rule for the members (6): a server goes by the last entry in its log that names them.
 
 use crate::group::Truth;
-use crate::life::Change;
+use crate::incarnation::Change;
 use crate::{Blame, Fault, Value};
 use course::{SortedMap, sorted};
 use std::ops::Range;

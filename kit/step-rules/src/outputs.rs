@@ -3,7 +3,7 @@
 
 use crate::doubts::Agreement;
 use crate::group::Truth;
-use crate::life::Change;
+use crate::incarnation::Change;
 use crate::server::{Found, Server, has_all, has_entry};
 use crate::{Blame, Fault, Value};
 use trace::states::{State, StateLog, Variable};
@@ -50,13 +50,13 @@ pub(crate) fn check<'r>(
 
 /// Returns the states of a term before an event, newest first.
 fn states_of<'r>(server: &Server<'r>, term: u64, event: u64) -> impl Iterator<Item = &'r State> {
-    let states = server.life.states_before(event).skip_while(move |state| state.term > term);
+    let states = server.history.states_before(event).skip_while(move |state| state.term > term);
     states.take_while(move |state| state.term == term)
 }
 
 /// Whether a mixed step may hide a state of this term.
 fn may_hide_states(server: &Server, term: u64, event: u64) -> bool {
-    let changes = server.life.changes_before(event).iter().rev();
+    let changes = server.history.changes_before(event).iter().rev();
     let mut own = changes.take_while(|change| change.after.term >= term);
     own.any(|change| change.step.is_mixed && change.before.term <= term)
 }
@@ -174,7 +174,7 @@ fn own_entry_saved<'r>(
     index: u64,
     event: u64,
 ) -> Option<Found<'r>> {
-    let state = server.life.states_before(event).next()?;
+    let state = server.history.states_before(event).next()?;
     let (term, saved) = (state.term, server.saved);
     if state.role != Role::Leader || !truth.persistence {
         return None;
@@ -193,11 +193,11 @@ pub(crate) fn unsaved<'r>(server: &Server<'r>, variable: Variable, event: u64) -
     let is_unsaved = |change: &&Change| {
         change.step.after >= last_save && change.before.changes(change.after).contains(&variable)
     };
-    let changes = server.life.changes_before(event).iter();
+    let changes = server.history.changes_before(event).iter();
     let first =
         changes.rev().take_while(|change| change.step.until >= last_save).filter(is_unsaved).last();
     let fault = Fault::new("unsaved", Blame::Unsaved(variable));
-    let change = first.copied().or_else(|| server.life.last_change_of(variable, event));
+    let change = first.copied().or_else(|| server.history.last_change_of(variable, event));
     fault.with("variable", Value::Variable(variable)).in_step(change)
 }
 
@@ -217,7 +217,7 @@ fn took<'r>(
     let is_repeated = !server.commands.insert((term, index));
     let is_own =
         |state: &State| index < state.log.snapshot_index || state.log.term_at(index) == Some(term);
-    let change = server.life.last_change_of(Variable::Log, event);
+    let change = server.history.last_change_of(Variable::Log, event);
     let has_appended = change.is_some_and(|change| {
         change.after.term == term && !server.commands.contains(&(term, change.after.log.last()))
     });
@@ -240,9 +240,9 @@ fn delivered<'r>(
     let passed = index.min(last.saturating_add(1));
     let passes =
         |change: &&Change| change.before.applied < passed && passed <= change.after.applied;
-    let change = server.life.changes_before(event).iter().rfind(passes).copied();
+    let change = server.history.changes_before(event).iter().rfind(passes).copied();
     let blame = match change {
-        None if server.life.start.applied >= passed => Blame::Restart(Variable::Applied),
+        None if server.history.start.applied >= passed => Blame::Restart(Variable::Applied),
         _ => Blame::Value(Variable::Applied),
     };
     let fault = Fault::new("delivers-out-of-order", blame).number("index", index);

@@ -12,21 +12,22 @@ pub(crate) fn check<'r>(
     earlier: Option<&Server<'r>>,
     truth: &Truth,
 ) -> Option<Found<'r>> {
-    let start = server.life.start;
-    let earlier = earlier.filter(|_| truth.persistence && server.life.is_start_known())?;
+    let start = server.history.start;
+    let earlier = earlier.filter(|_| truth.persistence && server.history.is_start_known())?;
     server.promises = earlier.promises;
-    // Entries of an earlier life may be replaced from now on.
+    // Entries of an earlier incarnation may be replaced from now on.
     server.promises.entry = earlier.promises.entry.map(|(index, term, _)| (index, term, 0));
     if let Some(variable) = lost(earlier, start) {
-        let fault = differs("restart-loses", variable, earlier.life.last_state(), start);
+        let fault = differs("restart-loses", variable, earlier.history.last_state(), start);
         return Some(fault.in_step(last_unsaved_change(earlier, variable)));
     }
-    let is_complete = !earlier.life.is_unfinished && !earlier.life.may_hide_states(0, u64::MAX);
+    let is_complete =
+        !earlier.history.is_unfinished && !earlier.history.may_hide_states(0, u64::MAX);
     if let Some(variable) = invented(earlier, start).filter(|_| is_complete) {
-        let fault = differs("restart-invents", variable, earlier.life.last_state(), start);
+        let fault = differs("restart-invents", variable, earlier.history.last_state(), start);
         return Some(fault.in_step(None));
     }
-    let fault = match truth.is_committed(start, start.commit) || earlier.life.is_unfinished {
+    let fault = match truth.is_committed(start, start.commit) || earlier.history.is_unfinished {
         true => truth.members.check_state(truth, start, Blame::Restart(Variable::Members))?,
         false => Fault::new("restart-commits", Blame::Restart(Variable::Commit))
             .number("index", start.commit),
@@ -46,8 +47,8 @@ fn differs(id: &'static str, variable: Variable, before: &State, start: &State) 
 fn last_unsaved_change<'r>(
     earlier: &Server<'r>,
     variable: Variable,
-) -> Option<super::life::Change<'r>> {
-    let change = earlier.life.last_change_of(variable, earlier.life.known_until)?;
+) -> Option<super::incarnation::Change<'r>> {
+    let change = earlier.history.last_change_of(variable, earlier.history.known_until)?;
     earlier.saves.last().is_none_or(|save| *save <= change.step.until).then_some(change)
 }
 
@@ -61,13 +62,13 @@ fn lost(earlier: &Server, start: &State) -> Option<Variable> {
     let is_still = |state: &State| {
         Some((state.term, state.vote)) == promises.vote.map(|(term, vote)| (term, Some(vote)))
     };
-    if promises.vote.is_some_and(is_forgotten) && is_still(earlier.life.last_state()) {
+    if promises.vote.is_some_and(is_forgotten) && is_still(earlier.history.last_state()) {
         return Some(Variable::Vote);
     }
     let (index, term, event) = promises.entry?;
-    let later = earlier.life.states_between(event, u64::MAX);
+    let later = earlier.history.states_between(event, u64::MAX);
     let was_kept = later.iter().all(|state| has_entry(state, index, term));
-    let is_lost = was_kept && !earlier.life.is_unfinished && !has_entry(start, index, term);
+    let is_lost = was_kept && !earlier.history.is_unfinished && !has_entry(start, index, term);
     is_lost.then_some(match start.log.snapshot_index == index {
         true => Variable::SnapshotIndex,
         false => Variable::Log,
@@ -76,7 +77,7 @@ fn lost(earlier: &Server, start: &State) -> Option<Variable> {
 
 /// Returns a variable whose value the server never had. A log may be the beginning of one it had.
 fn invented(earlier: &Server, start: &State) -> Option<Variable> {
-    let states = || earlier.life.states_before(u64::MAX);
+    let states = || earlier.history.states_before(u64::MAX);
     let with_snapshot = || states().filter(|state| state.log.start() == start.log.start());
     let begins = |state: &State| {
         state.log.last() >= start.log.last() && state.log.first_difference(&start.log).is_none()

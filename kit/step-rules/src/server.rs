@@ -1,7 +1,7 @@
 //! What one incarnation has been told so far, and what it has promised.
 
 use crate::duties::Duties;
-use crate::life::{Change, Life};
+use crate::incarnation::{Change, IncarnationHistory};
 use crate::waits::Waits;
 use crate::{Departure, Fault};
 use course::{SortedMap, SortedSet, sorted};
@@ -43,7 +43,7 @@ pub(crate) struct Found<'r> {
 pub(crate) struct Server<'r> {
     /// Its number in the group.
     pub(crate) me: usize,
-    pub(crate) life: &'r Life<'r>,
+    pub(crate) history: &'r IncarnationHistory<'r>,
     /// The state after its last step.
     pub(crate) state: &'r State,
     /// The latest state that can be on its disk.
@@ -97,12 +97,12 @@ pub(crate) struct Promises {
 }
 
 impl<'r> Server<'r> {
-    pub(crate) fn new(me: usize, life: &'r Life<'r>) -> Server<'r> {
+    pub(crate) fn new(me: usize, history: &'r IncarnationHistory<'r>) -> Server<'r> {
         Server {
             me,
-            life,
-            state: life.start,
-            saved: life.start,
+            history,
+            state: history.start,
+            saved: history.start,
             saves: Vec::new(),
             requests: Vec::new(),
             replies: SortedMap::new(),
@@ -130,8 +130,9 @@ impl<'r> Server<'r> {
         // A step that began before an answer may end a little after it.
         const EVENTS_IN_A_STEP: u64 = 500;
         let is_old = |answered: u64| answered + EVENTS_IN_A_STEP < request.arrived;
-        let current = self.life.steps.partition_point(|change| change.step.until < request.arrived);
-        let began = self.life.steps.get(current).map_or(u64::MAX, |change| change.step.after);
+        let current =
+            self.history.steps.partition_point(|change| change.step.until < request.arrived);
+        let began = self.history.steps.get(current).map_or(u64::MAX, |change| change.step.after);
         let is_over = |answered: u64| is_old(answered) && answered < began;
         self.requests.retain(|request| !request.answered.is_some_and(is_over));
         self.on_message(request.fact);
@@ -215,7 +216,7 @@ impl<'r> Server<'r> {
     /// Completes a fault that was found at this time.
     pub(crate) fn departure(&self, found: Found, event: u64, at: f64) -> Departure {
         let Found { fault, change, handles } = found;
-        let server = self.life.incarnation.server;
+        let server = self.history.incarnation.server;
         let owned =
             |change: Change| (change.step.clone(), change.before.clone(), change.after.clone());
         Departure {
@@ -228,7 +229,7 @@ impl<'r> Server<'r> {
             handles: handles.or_else(|| change?.step.handles),
             shown: event..=event,
             state: self.state.clone(),
-            last_state: Some(self.life.last_state().clone()),
+            last_state: Some(self.history.last_state().clone()),
         }
     }
 }

@@ -73,7 +73,7 @@ pub(crate) fn on_event<'r>(
             let is_ignored = is_ignored(&mut waits.uninstalled, last.0, now, truth);
             let fault =
                 Fault::new("snapshot-not-installed", Blame::Missing(Variable::SnapshotIndex));
-            let step = server.life.step_handling(arrived, event.number)?;
+            let step = server.history.step_handling(arrived, event.number)?;
             is_ignored.then(|| fault.number("index", last.0).in_step(step))
         }
         _ => None,

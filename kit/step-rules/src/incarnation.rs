@@ -13,8 +13,9 @@ pub(crate) struct Change<'r> {
     pub(crate) after: &'r State,
 }
 
+/// The recorded states of one incarnation: a server from one start until its crash, if any.
 #[derive(Debug)]
-pub(crate) struct Life<'r> {
+pub(crate) struct IncarnationHistory<'r> {
     pub(crate) incarnation: Incarnation,
     /// The state with which it starts, once it has restored what was saved.
     pub(crate) start: &'r State,
@@ -40,9 +41,9 @@ pub(crate) struct Life<'r> {
     pub(crate) is_unfinished: bool,
 }
 
-impl<'r> Life<'r> {
+impl<'r> IncarnationHistory<'r> {
     /// Returns the incarnations that have a view, in the order of their first views.
-    pub(crate) fn all(events: &[Event], records: &'r [Record]) -> Vec<Life<'r>> {
+    pub(crate) fn all(events: &[Event], records: &'r [Record]) -> Vec<IncarnationHistory<'r>> {
         let mut crashes = SortedMap::new();
         let mut arrivals = SortedMap::new();
         let mut acts = SortedMap::new();
@@ -61,40 +62,41 @@ impl<'r> Life<'r> {
             };
             acts.insert(server, number);
         }
-        let mut lives: Vec<Life> = Vec::new();
+        let mut histories: Vec<IncarnationHistory> = Vec::new();
         for record in records {
             let (Record::Step(step) | Record::Unfinished(step)) = record else {
                 if let Record::First { server, after, state, .. } = record {
                     let crashed = crashes.get(server).copied().unwrap_or(u64::MAX);
-                    lives.push(Life {
+                    histories.push(IncarnationHistory {
                         crashed,
                         known_until: crashed,
                         first_arrival: arrivals.get(server).copied().unwrap_or(u64::MAX),
                         first_act: acts.get(server).copied().unwrap_or(u64::MAX),
                         first_appends: requests.remove(server).unwrap_or_default(),
-                        ..Life::new(*server, *after, state)
+                        ..IncarnationHistory::new(*server, *after, state)
                     });
                 }
                 continue;
             };
-            let life = lives.iter_mut().rfind(|life| life.incarnation == step.server);
-            match (life, record) {
-                (Some(life), Record::Step(_)) => life.add(step),
-                (Some(life), _) => {
-                    life.known_until = life.known_until.min(step.after);
-                    life.is_unfinished = true;
+            let history = histories.iter_mut().rfind(|history| history.incarnation == step.server);
+            match (history, record) {
+                (Some(history), Record::Step(_)) => history.add(step),
+                (Some(history), _) => {
+                    history.known_until = history.known_until.min(step.after);
+                    history.is_unfinished = true;
                     if let Some(after) = &step.state {
-                        life.cut_short = Some(Change { step, before: life.last_state(), after });
+                        history.cut_short =
+                            Some(Change { step, before: history.last_state(), after });
                     }
                 }
                 (None, _) => {}
             }
         }
-        lives
+        histories
     }
 
-    fn new(incarnation: Incarnation, first_after: u64, start: &'r State) -> Life<'r> {
-        Life {
+    fn new(incarnation: Incarnation, first_after: u64, start: &'r State) -> IncarnationHistory<'r> {
+        IncarnationHistory {
             incarnation,
             start,
             first_after,
