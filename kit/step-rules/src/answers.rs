@@ -2,7 +2,8 @@
 
 use crate::doubts::Agreement;
 use crate::elections::{is_up_to_date, vote_for_short_log};
-use crate::group::{Truth, candidates_end};
+use crate::ground_truth::GroundTruth;
+use crate::group::candidates_end;
 use crate::incarnation::IncarnationHistory;
 use crate::logs::wrong_entries;
 use crate::server::{Found, Request, Server, has_all, has_entry};
@@ -32,7 +33,7 @@ struct Exchange<'r> {
 /// `event` is that of the reply.
 pub(crate) fn check<'r>(
     server: &mut Server<'r>,
-    truth: &Truth,
+    truth: &GroundTruth,
     (event, arrival): (&Event, u64),
     reply: &Fact,
     agreement: &mut Agreement,
@@ -103,7 +104,12 @@ impl<'r> Exchange<'r> {
         fault.number("asked", self.term()).number("term", own)
     }
 
-    fn granted(&self, server: &Server, truth: &Truth, agreement: &mut Agreement) -> Option<Fault> {
+    fn granted(
+        &self,
+        server: &Server,
+        truth: &GroundTruth,
+        agreement: &mut Agreement,
+    ) -> Option<Fault> {
         let peer = self.request.from;
         let Some(first) = self.current.first() else { return Some(self.other_term()) };
         if !self.current.iter().any(|state| state.vote == Some(peer)) {
@@ -128,7 +134,7 @@ impl<'r> Exchange<'r> {
 
     /// A server that has a leader may ignore a candidate (6), but then it keeps its own term. Of
     /// two servers with equal logs, one may have priority, but not each over the other.
-    fn refused_vote(&self, server: &Server, truth: &Truth) -> Option<Fault> {
+    fn refused_vote(&self, server: &Server, truth: &GroundTruth) -> Option<Fault> {
         let end = candidates_end(self.request.fact)?;
         // Another message may have brought the term, after this request was ignored.
         let step = self.history.step_handling(self.request.arrived, self.answered)?;
@@ -147,7 +153,7 @@ impl<'r> Exchange<'r> {
         })
     }
 
-    fn matched(&self, truth: &Truth) -> Option<Fault> {
+    fn matched(&self, truth: &GroundTruth) -> Option<Fault> {
         let append = Append::of(self.request.fact)?;
         let Some(last) = self.current.last() else { return Some(self.other_term()) };
         if !self.current.iter().any(|state| has_all(state, &append)) {
@@ -168,7 +174,7 @@ impl<'r> Exchange<'r> {
         self.follows(truth)
     }
 
-    fn denied(&self, server: &mut Server, truth: &Truth) -> Option<Fault> {
+    fn denied(&self, server: &mut Server, truth: &GroundTruth) -> Option<Fault> {
         let append = Append::of(self.request.fact)?;
         let index = append.previous_index;
         let has_previous = |state: &&State| state.log.term_at(index) == Some(append.previous_term);
@@ -190,7 +196,7 @@ impl<'r> Exchange<'r> {
     }
 
     /// A request of a leader makes a server its follower, unless the request is stale.
-    fn follows(&self, truth: &Truth) -> Option<Fault> {
+    fn follows(&self, truth: &GroundTruth) -> Option<Fault> {
         if self.last().term < self.term() {
             return Some(self.other_term());
         }
@@ -205,13 +211,13 @@ impl<'r> Exchange<'r> {
     }
 
     /// Whether a step comes too late to be the work of another thread on this request.
-    fn is_long_after(&self, at: f64, truth: &Truth) -> bool {
+    fn is_long_after(&self, at: f64, truth: &GroundTruth) -> bool {
         at > self.at + SECONDS_FOR_ANOTHER_THREAD && !truth.was_stalled(self.at, at)
     }
 
     /// A design may reset its timer much later, for example when it elapses and a flag is set. So
     /// the reset is missing only if the timer stays until the server stands for election.
-    fn timer(&self, id: &'static str, truth: &Truth) -> Option<Fault> {
+    fn timer(&self, id: &'static str, truth: &GroundTruth) -> Option<Fault> {
         let timer = self.first().timer?;
         if self.states.iter().any(|state| state.timer != Some(timer)) {
             return None;
@@ -224,7 +230,12 @@ impl<'r> Exchange<'r> {
     }
 
     /// Records what the reply promises, and checks that it can be on the disk.
-    fn promise(&self, server: &mut Server<'r>, truth: &Truth, reply: &Fact) -> Option<Found<'r>> {
+    fn promise(
+        &self,
+        server: &mut Server<'r>,
+        truth: &GroundTruth,
+        reply: &Fact,
+    ) -> Option<Found<'r>> {
         let term = self.term();
         let saved = server.saved;
         let unsaved = match (reply, Append::of(self.request.fact)) {

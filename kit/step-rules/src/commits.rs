@@ -1,6 +1,6 @@
 //! The rules for a step's changes of matchIndex, nextIndex, commitIndex and lastApplied.
 
-use crate::group::Truth;
+use crate::ground_truth::GroundTruth;
 use crate::incarnation::Change;
 use crate::logs::wrong_entries;
 use crate::server::{Server, has_all, has_entry};
@@ -8,7 +8,11 @@ use crate::{Blame, Fault};
 use trace::states::{State, Variable};
 use trace::{Append, Entries as _, Role};
 
-pub(crate) fn check<'r>(server: &Server<'r>, truth: &Truth, change: Change<'r>) -> Option<Fault> {
+pub(crate) fn check<'r>(
+    server: &Server<'r>,
+    truth: &GroundTruth,
+    change: Change<'r>,
+) -> Option<Fault> {
     if change.step.is_mixed {
         let has_led = change.before.role == Role::Leader && change.before.term == change.after.term;
         return commit_index(server, truth, change).filter(|_| has_led);
@@ -20,13 +24,13 @@ pub(crate) fn check<'r>(server: &Server<'r>, truth: &Truth, change: Change<'r>) 
 }
 
 /// Whether a peer has a leader's log up to an index: it has said so, or it is true anyway.
-fn peer_has(server: &Server, truth: &Truth, state: &State, peer: usize, index: u64) -> bool {
+fn peer_has(server: &Server, truth: &GroundTruth, state: &State, peer: usize, index: u64) -> bool {
     server.may_know_match(state, peer, index)
         || state.log.term_at(index).is_some_and(|term| truth.has(peer, index, term))
 }
 
 /// What the leader's snapshot covers is committed, so a matchIndex up to it cannot do harm.
-fn match_index<'r>(server: &Server<'r>, truth: &Truth, change: Change<'r>) -> Option<Fault> {
+fn match_index<'r>(server: &Server<'r>, truth: &GroundTruth, change: Change<'r>) -> Option<Fault> {
     let Change { before, after, .. } = change;
     let is_wrong = |(peer, index): &&(usize, u64)| {
         let is_new = before.term != after.term || before.match_of(*peer) != Some(*index);
@@ -70,7 +74,7 @@ fn next_index<'r>(server: &Server<'r>, change: Change<'r>) -> Option<Fault> {
     Some(fault.number("index", index).number("last", last))
 }
 
-fn commit_index(server: &Server, truth: &Truth, change: Change) -> Option<Fault> {
+fn commit_index(server: &Server, truth: &GroundTruth, change: Change) -> Option<Fault> {
     let Change { before, after, .. } = change;
     if after.commit < before.commit {
         // Rule 5 of AppendEntries, read literally, does this for a short request.
@@ -93,7 +97,7 @@ fn commit_index(server: &Server, truth: &Truth, change: Change) -> Option<Fault>
 }
 
 /// An entry of an earlier term is safe if every server has it (5.4.2).
-fn leaders_commit(server: &Server, truth: &Truth, change: Change) -> Option<Fault> {
+fn leaders_commit(server: &Server, truth: &GroundTruth, change: Change) -> Option<Fault> {
     let Change { before, after, .. } = change;
     let index = after.commit;
     let Some(term) = after.log.term_at(index) else { return Some(beyond_log(after)) };
@@ -118,7 +122,7 @@ fn leaders_commit(server: &Server, truth: &Truth, change: Change) -> Option<Faul
 }
 
 /// An entry of the present term is committed once a majority has it. Its leader has it anyway.
-fn completes_majority(server: &Server, truth: &Truth, state: &State) -> bool {
+fn completes_majority(server: &Server, truth: &GroundTruth, state: &State) -> bool {
     let own = state.log.runs_from(state.commit).find(|run| run.term == state.term);
     let Some(own) = own.filter(|_| state.commit <= state.log.last()) else { return false };
     let index = own.first.max(state.commit);

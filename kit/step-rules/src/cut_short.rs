@@ -13,14 +13,14 @@
 //! This assumes that a step does not write a forbidden value and then take it back. If a step
 //! raises commitIndex too far, panics, and would have lowered it in the next line, it is blamed.
 
-use crate::group::Truth;
+use crate::ground_truth::GroundTruth;
 use crate::incarnation::Change;
 use crate::server::Server;
 use crate::{Departure, Fault, commits, elections, logs};
 use trace::{Entries as _, Fact, Role};
 
 /// Returns the departures of the step that a panic has ended after this event, if there is one.
-pub(crate) fn check(server: &Server, truth: &Truth, event: u64) -> Vec<Departure> {
+pub(crate) fn check(server: &Server, truth: &GroundTruth, event: u64) -> Vec<Departure> {
     let is_due = |change: &Change| change.step.until == event && event < server.history.crashed;
     let Some(change) = server.history.cut_short.filter(is_due) else { return Vec::new() };
     let faults = [

@@ -1,7 +1,7 @@
 //! The rules for what a server leaves undone. It may do a thing in a later step, or on another
 //! thread, so a duty counts only if it stays open for a long time, or after many messages.
 
-use crate::group::Truth;
+use crate::ground_truth::GroundTruth;
 use crate::incarnation::Change;
 use crate::server::{Found, Reply, Server};
 use crate::{Blame, Fault};
@@ -66,7 +66,7 @@ enum Task {
 /// peers causes no event in between, at which the duty could be found overdue.
 pub(crate) fn abandoned<'r>(
     server: &Server<'r>,
-    truth: &Truth,
+    truth: &GroundTruth,
     change: Change,
 ) -> Option<Found<'r>> {
     if change.after.role != Role::Candidate || change.after.term == change.before.term {
@@ -79,7 +79,7 @@ pub(crate) fn abandoned<'r>(
 /// Updates the duties after a step. Returns a fault if a peer is stuck.
 pub(crate) fn on_step<'r>(
     server: &mut Server<'r>,
-    truth: &Truth,
+    truth: &GroundTruth,
     change: Change<'r>,
 ) -> Option<Found<'r>> {
     let state = change.after;
@@ -112,7 +112,7 @@ pub(crate) fn on_step<'r>(
 }
 
 /// Returns the last entry that the leader's own matchIndex lets it commit.
-fn committable(me: usize, truth: &Truth, state: &State) -> Option<Task> {
+fn committable(me: usize, truth: &GroundTruth, state: &State) -> Option<Task> {
     let indexes = state.matched.iter().map(|(_, index)| *index).chain([state.log.last()]);
     let is_ready = |index: &u64| {
         let has = |peer| peer == me || state.match_of(peer).is_some_and(|own| own >= *index);
@@ -156,7 +156,7 @@ impl Duty<'_> {
 
 impl<'r> Duties<'r> {
     /// Returns a duty that has been open for too long.
-    pub(crate) fn overdue(&self, now: f64, truth: &Truth) -> Option<Found<'r>> {
+    pub(crate) fn overdue(&self, now: f64, truth: &GroundTruth) -> Option<Found<'r>> {
         let is_overdue = |duty: &&Duty| {
             let since = duty.change.step.at;
             let time = match duty.task {
@@ -168,7 +168,7 @@ impl<'r> Duties<'r> {
         self.open.iter().find(is_overdue).map(|duty| duty.fault().in_step(duty.change))
     }
 
-    fn election_won(&self, me: usize, truth: &Truth, state: &State) -> Option<Task> {
+    fn election_won(&self, me: usize, truth: &GroundTruth, state: &State) -> Option<Task> {
         if state.role != Role::Candidate || state.vote != Some(me) {
             return None;
         }
@@ -178,7 +178,7 @@ impl<'r> Duties<'r> {
     }
 
     /// Counts the replies in a row that should have moved a peer's index, and have not.
-    fn on_reply(&mut self, handling: Handling<'r>, truth: &Truth) -> Option<Found<'r>> {
+    fn on_reply(&mut self, handling: Handling<'r>, truth: &GroundTruth) -> Option<Found<'r>> {
         let Handling { change, reply, .. } = handling;
         let (peer, state) = (reply.from, change.after);
         let (next, matched) = (Variable::Next(peer), Variable::Match(peer));
@@ -227,7 +227,7 @@ impl<'r> Duties<'r> {
         variable: Variable,
         is_useless: bool,
         handling: Handling<'r>,
-        truth: &Truth,
+        truth: &GroundTruth,
     ) -> Option<Change<'r>> {
         let Handling { change, reply, last_call } = handling;
         let has_moved = change.before.changes(change.after).contains(&variable);

@@ -1,6 +1,7 @@
 //! The rules for a step's changes of currentTerm, votedFor, the role and the election timer.
 
-use crate::group::{Truth, candidates_end};
+use crate::ground_truth::GroundTruth;
+use crate::group::candidates_end;
 use crate::incarnation::Change;
 use crate::server::Server;
 use crate::{Blame, Fault, Value};
@@ -10,7 +11,7 @@ use trace::{Entries as _, Fact, Role};
 /// A leader that a majority has answered within this time has no reason to stand again.
 const RECENT_SECONDS: f64 = 0.15;
 
-pub(crate) fn check(server: &Server, truth: &Truth, change: Change) -> Option<Fault> {
+pub(crate) fn check(server: &Server, truth: &GroundTruth, change: Change) -> Option<Fault> {
     let Change { before, after, step } = change;
     if after.term < before.term {
         let fault = Fault::new("term-goes-back", Blame::Decision(Variable::Term));
@@ -57,7 +58,7 @@ fn adopted_term(server: &Server, change: Change) -> Option<Fault> {
     (!is_new).then(|| fault.number("term", after.term).number("old", before.term).peer(vote))
 }
 
-fn own_term(server: &Server, truth: &Truth, change: Change) -> Option<Fault> {
+fn own_term(server: &Server, truth: &GroundTruth, change: Change) -> Option<Fault> {
     let Change { before, after, step } = change;
     let fault = |id, blame| Some(Fault::new(id, blame).number("term", after.term));
     let answers = |peer| {
@@ -133,7 +134,7 @@ pub(crate) fn is_up_to_date(end: (u64, u64), state: &State) -> bool {
     end >= (state.log.last_term(), state.log.last())
 }
 
-fn new_leader(server: &Server, truth: &Truth, change: Change) -> Option<Fault> {
+fn new_leader(server: &Server, truth: &GroundTruth, change: Change) -> Option<Fault> {
     let Change { before, after, .. } = change;
     if after.role != Role::Leader || (before.role, before.term) == (Role::Leader, after.term) {
         return None;

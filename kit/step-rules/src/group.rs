@@ -1,57 +1,31 @@
 //! Takes the events and the steps of one group in their order, and passes each to its rules.
 
 use crate::doubts::Agreement;
+use crate::ground_truth::GroundTruth;
 use crate::incarnation::{Change, IncarnationHistory};
-use crate::members::Members;
-use crate::server::{Found, Reply, Request, Server, has_entry};
+use crate::server::{Found, Reply, Request, Server};
 use crate::{
     Departure, answers, commits, cut_short, duties, elections, logs, outputs, restarts, waits,
 };
 use course::{SortedMap, sorted};
-use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::ops::Range;
-use trace::states::{Record, State};
-use trace::{Call, Entries as _, Event, EventKind, Fact, Incarnation, Role};
+use trace::states::Record;
+use trace::{Call, Event, EventKind, Fact, Incarnation};
 
 pub(crate) struct Group<'r> {
     /// The numbers of its servers in the events.
-    numbers: Range<usize>,
-    persistence: bool,
-    events: &'r [Event],
-    denials: &'r BTreeSet<u64>,
-    records: &'r [Record],
-}
-
-/// What is true of the whole group, whether a server knows it or not.
-pub(crate) struct Truth<'r> {
-    pub(crate) servers: usize,
+    pub(crate) numbers: Range<usize>,
     pub(crate) persistence: bool,
-    /// Whether the view tells candidates from followers.
-    pub(crate) shows_candidates: bool,
-    /// Whether leaders append entries of their own, so that a service's numbers may be smaller than
-    /// the indexes in the log.
-    pub(crate) may_renumber: bool,
-    pub(crate) members: Members,
-    /// The events in which a server denies a previous entry.
+    pub(crate) events: &'r [Event],
     pub(crate) denials: &'r BTreeSet<u64>,
-    /// The latest state of each server.
-    states: Vec<Option<&'r State>>,
-    /// For each term and server: the server's last state in that term.
-    states_by_term: SortedMap<(u64, usize), &'r State>,
-    /// The term of each entry that is committed.
-    committed: SortedMap<u64, u64>,
-    /// The voter and the candidate of each refusal between equal logs
-    /// ([`Truth::is_refusal_mutual`]).
-    refusals_of_equals: RefCell<BTreeSet<(usize, usize)>>,
-    /// When each stall of the test begins and ends.
-    stalls: Vec<(f64, f64)>,
+    pub(crate) records: &'r [Record],
 }
 
 /// The state of judging a group.
-struct Walk<'r> {
+struct GroupChecker<'r> {
     first: usize,
-    truth: Truth<'r>,
+    truth: GroundTruth<'r>,
     histories: SortedMap<Incarnation, &'r IncarnationHistory<'r>>,
     /// The latest incarnation of each server.
     servers: SortedMap<usize, Server<'r>>,
@@ -96,9 +70,9 @@ impl<'r> Group<'r> {
         sorted::sort_by(&mut steps, |a, b| {
             a.step.until.cmp(&b.step.until).then(a.step.at.total_cmp(&b.step.at))
         });
-        let mut walk = Walk {
+        let mut checker = GroupChecker {
             first: self.numbers.start,
-            truth: self.truth(&steps),
+            truth: GroundTruth::new(self, &steps),
             histories: histories.iter().map(|history| (history.incarnation, history)).collect(),
             servers: SortedMap::new(),
             departures: Vec::new(),
@@ -108,45 +82,21 @@ impl<'r> Group<'r> {
         for event in self.events {
             let is_ours = event.what.call().is_none_or(|call| self.is_inside(call));
             if is_ours {
-                walk.on_event(event, agreement);
+                checker.on_event(event, agreement);
             }
             while let Some(change) = steps.next_if(|change| change.step.until <= event.number) {
-                walk.on_step(change, agreement);
+                checker.on_step(change, agreement);
             }
-            walk.on_time(event);
-            for server in walk.servers.values() {
-                walk.departures.extend(cut_short::check(server, &walk.truth, event.number));
+            checker.on_time(event);
+            for server in checker.servers.values() {
+                checker.departures.extend(cut_short::check(server, &checker.truth, event.number));
             }
         }
-        walk.departures
-    }
-
-    fn truth(&self, steps: &[Change]) -> Truth<'r> {
-        let stalls = self.records.iter().filter_map(|record| match record {
-            Record::Stall { at, until } => Some((*at, *until)),
-            _ => None,
-        });
-        let of_leaders = steps.iter().filter(|change| change.after.role == Role::Leader);
-        let growth = |it: &Change| it.after.log.last().saturating_sub(it.before.log.last());
-        let appended = of_leaders.map(growth).fold(0, u64::saturating_add);
-        let started = self.events.iter().filter(|it| matches!(it.what, EventKind::Took { .. }));
-        Truth {
-            may_renumber: appended > started.count() as u64,
-            servers: self.numbers.len(),
-            persistence: self.persistence,
-            shows_candidates: steps.iter().any(|change| change.after.role == Role::Candidate),
-            members: Members::of(self.events, &self.numbers),
-            denials: self.denials,
-            states: vec![None; self.numbers.len()],
-            states_by_term: SortedMap::new(),
-            committed: SortedMap::new(),
-            refusals_of_equals: RefCell::default(),
-            stalls: stalls.collect(),
-        }
+        checker.departures
     }
 }
 
-impl<'r> Walk<'r> {
+impl<'r> GroupChecker<'r> {
     fn on_event(&mut self, event: &'r Event, agreement: &mut Agreement) {
         let Some(incarnation) = event.what.incarnation() else { return };
         let Some(me) = incarnation.server.checked_sub(self.first) else { return };
@@ -286,7 +236,7 @@ fn note_input<'r>(server: &mut Server<'r>, event: &'r Event, first: usize) {
 }
 
 /// Records what a message may tell about its sender, in fields that its fact does not show.
-fn note_sender<'r>(server: &mut Server<'r>, event: &Event, first: usize, truth: &Truth<'r>) {
+fn note_sender<'r>(server: &mut Server<'r>, event: &Event, first: usize, truth: &GroundTruth<'r>) {
     let sender = match &event.what {
         EventKind::Arrived { call, .. } => call.sender().map(|sender| sender.server),
         EventKind::Delivered { call, .. } => call.to,
@@ -297,92 +247,6 @@ fn note_sender<'r>(server: &mut Server<'r>, event: &Event, first: usize, truth: 
     if let Some(state) = truth.states_by_term.get(&key) {
         server.heard.insert(key, state);
         server.commit_heard = server.commit_heard.max(state.commit);
-    }
-}
-
-impl Truth<'_> {
-    /// Records that a server has refused a free vote to a peer with an equal log. Returns whether
-    /// the peer has done the same to it.
-    pub(crate) fn is_refusal_mutual(&self, voter: usize, candidate: usize) -> bool {
-        let mut refusals = self.refusals_of_equals.borrow_mut();
-        refusals.insert((voter, candidate));
-        refusals.contains(&(candidate, voter))
-    }
-
-    /// Whether a server's log really has this entry.
-    pub(crate) fn has(&self, server: usize, index: u64, term: u64) -> bool {
-        let state = self.states.get(server).copied().flatten();
-        state.is_some_and(|state| has_entry(state, index, term))
-    }
-
-    /// Whether a server's log really has the committed entry at this index.
-    pub(crate) fn covers(&self, server: usize, index: u64) -> bool {
-        self.committed_term(index).is_none_or(|term| self.has(server, index, term))
-    }
-
-    /// Whether the entry of this state at this index is committed.
-    pub(crate) fn is_committed(&self, state: &State, index: u64) -> bool {
-        let term = state.log.term_at(index);
-        index <= state.log.snapshot_index || term.is_some() && term == self.committed_term(index)
-    }
-
-    pub(crate) fn committed_term(&self, index: u64) -> Option<u64> {
-        self.committed.get(&index).copied()
-    }
-
-    fn add_committed(&mut self, state: &State) {
-        let known = self.committed.last_key_value().map_or(0, |(index, _)| *index);
-        let first = known.max(state.log.snapshot_index).saturating_add(1);
-        for run in state.log.runs_from(first) {
-            let indexes = run.first.max(first)..=run.last.min(state.commit);
-            self.committed.extend(indexes.map(|index| (index, run.term)));
-        }
-    }
-
-    /// A server that is a majority by itself may go on committing while it crashes. Such an entry
-    /// was never saved, so another one may take its place.
-    fn forget_lost_commits(&mut self, crashed: &Server) {
-        let history = crashed.history;
-        let finished = history.changes_before(history.crashed).iter();
-        let finished = finished.rev().find(|change| change.step.until < history.crashed);
-        let certain = finished.map_or(history.start, |change| change.after).commit;
-        let doubtful = self.committed.iter().map(|(index, term)| (*index, *term));
-        let doubtful = doubtful.filter(|(index, _)| *index > certain);
-        let is_kept = |index, term| (0..self.servers).any(|server| self.has(server, index, term));
-        let lost: Vec<_> = doubtful.filter(|(index, term)| !is_kept(*index, *term)).collect();
-        for (index, _) in lost.into_iter().filter(|(index, _)| *index <= crashed.state.commit) {
-            self.committed.remove(&index);
-        }
-    }
-
-    /// Whether the servers that `agrees` accepts are a majority of this state's members. `None` if
-    /// the members are unknown.
-    pub(crate) fn is_majority(
-        &self,
-        state: &State,
-        agrees: impl Fn(usize) -> bool,
-    ) -> Option<bool> {
-        let (count, of) = self.count(state, agrees)?;
-        Some(2 * count > of)
-    }
-
-    /// Returns how many of this state's members `agrees` accepts, and the number of members.
-    pub(crate) fn count(
-        &self,
-        state: &State,
-        agrees: impl Fn(usize) -> bool,
-    ) -> Option<(u64, u64)> {
-        let members = match self.members.may_change() {
-            true => state.members.clone()?,
-            false => (0..self.servers).collect(),
-        };
-        let count = members.iter().filter(|member| agrees(**member)).count();
-        Some((count as u64, members.len() as u64))
-    }
-
-    /// Whether the test has delayed any threads between two times.
-    pub(crate) fn was_stalled(&self, from: f64, to: f64) -> bool {
-        self.stalls.iter().any(|(at, until)| *at <= to && from <= *until)
     }
 }
 

@@ -32,6 +32,7 @@ mod cut_short;
 mod doubts;
 mod duties;
 mod elections;
+mod ground_truth;
 mod group;
 mod harm;
 mod incarnation;

@@ -1,7 +1,7 @@
 //! The rules for a step's changes of the log and the snapshot. Each entry that a step removes or
 //! adds needs a reason, so a design may do in several steps what the paper does in one.
 
-use crate::group::Truth;
+use crate::ground_truth::GroundTruth;
 use crate::incarnation::Change;
 use crate::server::{Server, has_entry};
 use crate::{Blame, Fault};
@@ -9,7 +9,7 @@ use std::iter::successors;
 use trace::states::{State, StateLog, Variable};
 use trace::{Append, Entries as _, EntryTerms, Role};
 
-pub(crate) fn check(server: &Server, truth: &Truth, change: Change) -> Option<Fault> {
+pub(crate) fn check(server: &Server, truth: &GroundTruth, change: Change) -> Option<Fault> {
     if change.step.is_mixed {
         return None;
     }
@@ -19,7 +19,7 @@ pub(crate) fn check(server: &Server, truth: &Truth, change: Change) -> Option<Fa
         .or_else(|| snapshot_bytes(server, change))
 }
 
-fn snapshot_index(server: &Server, truth: &Truth, change: Change) -> Option<Fault> {
+fn snapshot_index(server: &Server, truth: &GroundTruth, change: Change) -> Option<Fault> {
     let Change { before, after, .. } = change;
     let (index, term) = after.log.start();
     let old = before.log.snapshot_index;

@@ -1,6 +1,6 @@
 //! The rule for the members (6): a server goes by the last entry in its log that names them.
 
-use crate::group::Truth;
+use crate::ground_truth::GroundTruth;
 use crate::incarnation::Change;
 use crate::{Blame, Fault, Value};
 use course::{SortedMap, sorted};
@@ -46,7 +46,7 @@ impl Members {
         self.may_change
     }
 
-    pub(crate) fn check(&self, truth: &Truth, change: Change) -> Option<Fault> {
+    pub(crate) fn check(&self, truth: &GroundTruth, change: Change) -> Option<Fault> {
         let Change { before, after, step } = change;
         if step.is_mixed {
             return None;
@@ -61,7 +61,7 @@ impl Members {
     }
 
     /// The conditions under which a leader may append a change (dissertation, 4.1).
-    fn new_entry(&self, truth: &Truth, change: Change) -> Option<Fault> {
+    fn new_entry(&self, truth: &GroundTruth, change: Change) -> Option<Fault> {
         let Change { before, after, .. } = change;
         let has_appended = before.role == Role::Leader && after.log.last() > before.log.last();
         let is_change = has_appended && before.members != after.members;
@@ -84,7 +84,12 @@ impl Members {
     }
 
     /// Without such an entry, a server that joins may assume any members.
-    pub(crate) fn check_state(&self, truth: &Truth, state: &State, blame: Blame) -> Option<Fault> {
+    pub(crate) fn check_state(
+        &self,
+        truth: &GroundTruth,
+        state: &State,
+        blame: Blame,
+    ) -> Option<Fault> {
         let members = state.members.as_ref().filter(|_| !self.has_unknown_entry)?;
         let (index, named) = self.last_entry(truth, state)?;
         let fault = Fault::new("members-differ", blame).number("index", index);
@@ -92,7 +97,7 @@ impl Members {
         (members != named).then(|| fault.with("named", Value::Servers(named.clone())))
     }
 
-    fn overwritten(&self, truth: &Truth, change: Change, blame: Blame) -> Option<Fault> {
+    fn overwritten(&self, truth: &GroundTruth, change: Change, blame: Blame) -> Option<Fault> {
         let Change { before, after, .. } = change;
         let (index, named) = self.last_entry(truth, before)?;
         let stays =
@@ -102,7 +107,7 @@ impl Members {
         (stays && !self.has_unknown_entry && named.len() < truth.servers).then_some(fault)
     }
 
-    fn last_entry(&self, truth: &Truth, state: &State) -> Option<(u64, &Vec<usize>)> {
+    fn last_entry(&self, truth: &GroundTruth, state: &State) -> Option<(u64, &Vec<usize>)> {
         let term_at = |index: u64| match index < state.log.snapshot_index {
             true => truth.committed_term(index),
             false => state.log.term_at(index),

@@ -2,7 +2,7 @@
 //! together in several critical sections, so each part may fit another state of its term.
 
 use crate::doubts::Agreement;
-use crate::group::Truth;
+use crate::ground_truth::GroundTruth;
 use crate::incarnation::Change;
 use crate::server::{Found, Server, has_all, has_entry};
 use crate::{Blame, Fault, Value};
@@ -11,7 +11,7 @@ use trace::{Append, Entries as _, Event, EventKind, Fact, FactKind, Role};
 
 pub(crate) fn check<'r>(
     server: &mut Server<'r>,
-    truth: &Truth,
+    truth: &GroundTruth,
     event: &Event,
     agreement: &mut Agreement,
 ) -> Option<Found<'r>> {
@@ -150,7 +150,7 @@ fn entries(
 /// majority has them without it. A candidate may still be saving.
 fn promise<'r>(
     server: &mut Server<'r>,
-    truth: &Truth,
+    truth: &GroundTruth,
     append: Append,
     event: u64,
 ) -> Option<Found<'r>> {
@@ -170,7 +170,7 @@ fn promise<'r>(
 /// A leader that counts its own log for an entry has saved it, before anyone learns of the commit.
 fn own_entry_saved<'r>(
     server: &Server<'r>,
-    truth: &Truth,
+    truth: &GroundTruth,
     index: u64,
     event: u64,
 ) -> Option<Found<'r>> {
@@ -204,7 +204,7 @@ pub(crate) fn unsaved<'r>(server: &Server<'r>, variable: Variable, event: u64) -
 /// `start` may return before the entry is appended, but no two commands get one index.
 fn took<'r>(
     server: &mut Server<'r>,
-    truth: &Truth,
+    truth: &GroundTruth,
     index: u64,
     term: u64,
     event: u64,

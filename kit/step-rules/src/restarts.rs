@@ -1,7 +1,7 @@
 //! The rules for the state with which a server starts. A design may save late, so a restart may
 //! lose anything that no message has relied on. It never invents a value.
 
-use crate::group::Truth;
+use crate::ground_truth::GroundTruth;
 use crate::server::{Found, Server, has_entry};
 use crate::{Blame, Fault, Value};
 use trace::Entries as _;
@@ -10,7 +10,7 @@ use trace::states::{State, Variable};
 pub(crate) fn check<'r>(
     server: &mut Server<'r>,
     earlier: Option<&Server<'r>>,
-    truth: &Truth,
+    truth: &GroundTruth,
 ) -> Option<Found<'r>> {
     let start = server.history.start;
     let earlier = earlier.filter(|_| truth.persistence && server.history.is_start_known())?;

@@ -1,7 +1,7 @@
 //! The rules for what a server leaves undone although no step of it is due: an election, and the
 //! use of a snapshot. Each allows many times what a correct design needs.
 
-use crate::group::Truth;
+use crate::ground_truth::GroundTruth;
 use crate::server::{Found, Server};
 use crate::{Blame, Fault};
 use trace::states::Variable;
@@ -31,7 +31,7 @@ struct Ignored {
 }
 
 /// Counts a sign that a snapshot is ignored, and returns whether there are enough.
-fn is_ignored(ignored: &mut Option<Ignored>, index: u64, now: f64, truth: &Truth) -> bool {
+fn is_ignored(ignored: &mut Option<Ignored>, index: u64, now: f64, truth: &GroundTruth) -> bool {
     let (signs, seconds) = SIGNS_OF_A_SNAPSHOT;
     let ignored = ignored.get_or_insert(Ignored { index, since: now, signs: 0 });
     ignored.signs += 1;
@@ -42,7 +42,7 @@ fn is_ignored(ignored: &mut Option<Ignored>, index: u64, now: f64, truth: &Truth
 
 pub(crate) fn on_event<'r>(
     server: &mut Server<'r>,
-    truth: &Truth,
+    truth: &GroundTruth,
     event: &Event,
 ) -> Option<Found<'r>> {
     let now = event.at.as_secs_f64();
@@ -81,7 +81,7 @@ pub(crate) fn on_event<'r>(
 }
 
 /// A server that is not a member starts no elections.
-pub(crate) fn overdue<'r>(server: &Server<'r>, truth: &Truth, now: f64) -> Option<Found<'r>> {
+pub(crate) fn overdue<'r>(server: &Server<'r>, truth: &GroundTruth, now: f64) -> Option<Found<'r>> {
     let since = server.waits.active_at?;
     let is_silent = now > since + SECONDS_FOR_AN_ELECTION
         && server.state.role != Role::Leader
