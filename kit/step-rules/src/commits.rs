@@ -29,21 +29,26 @@ fn peer_has(server: &Server, truth: &GroundTruth, state: &State, peer: usize, in
         || state.log.term_at(index).is_some_and(|term| truth.has(peer, index, term))
 }
 
-/// What the leader's snapshot covers is committed, so a matchIndex up to it cannot do harm.
+/// Finds a matchIndex that claims an entry which the peer does not have. The leader could then
+/// commit that entry without a majority (5.3).
 fn match_index<'r>(server: &Server<'r>, truth: &GroundTruth, change: Change<'r>) -> Option<Fault> {
     let Change { before, after, .. } = change;
-    let is_wrong = |(peer, index): &&(usize, u64)| {
-        let is_new = before.term != after.term || before.match_of(*peer) != Some(*index);
-        let is_harmless = before.match_of(*peer).is_none() && *index <= after.log.snapshot_index;
-        let is_covered = *index < after.log.snapshot_index && truth.covers(*peer, *index);
-        let is_true = is_covered || peer_has(server, truth, after, *peer, *index);
+    let is_wrong = |&&(peer, index): &&(usize, u64)| {
+        let is_new = before.term != after.term || before.match_of(peer) != Some(index);
+        // Figure 2 starts matchIndex at 0. A start within the leader's snapshot does no harm,
+        // because those entries are committed already.
+        let is_harmless_start =
+            before.match_of(peer).is_none() && index <= after.log.snapshot_index;
+        // The leader's log has no term for a compacted entry, so use the committed entry's term.
+        let has_compacted_entry =
+            index < after.log.snapshot_index && truth.has_committed_entry(peer, index);
+        let is_true = has_compacted_entry || peer_has(server, truth, after, peer, index);
+        // A new leader may correct its first values before it sends its first AppendEntries.
         let is_used = || {
-            server
-                .history
-                .state_in_use(change)
-                .is_some_and(|used| used.match_of(*peer) == Some(*index))
+            let used = server.history.state_in_use(change);
+            used.is_some_and(|used| used.match_of(peer) == Some(index))
         };
-        *peer != server.me && is_new && !is_harmless && !is_true && is_used()
+        peer != server.me && is_new && !is_harmless_start && !is_true && is_used()
     };
     let (peer, index) = *after.matched.iter().find(is_wrong)?;
     let fault = Fault::new("match-too-high", Blame::Value(Variable::Match(peer))).peer(peer);
@@ -59,15 +64,15 @@ fn match_index<'r>(server: &Server<'r>, truth: &GroundTruth, change: Change<'r>)
 fn next_index<'r>(server: &Server<'r>, change: Change<'r>) -> Option<Fault> {
     let Change { before, after, .. } = change;
     let last = after.log.last();
-    let is_wrong = |(peer, index): &&(usize, u64)| {
-        let is_new = before.next_of(*peer) != Some(*index);
+    let is_wrong = |&&(peer, index): &&(usize, u64)| {
+        let is_new = before.next_of(peer) != Some(index);
+        // nextIndex names an entry of the log, or the place just after the last one.
+        let is_in_range = (1..=last.saturating_add(1)).contains(&index);
         let is_used = || {
-            server
-                .history
-                .state_in_use(change)
-                .is_some_and(|used| used.next_of(*peer) == Some(*index))
+            let used = server.history.state_in_use(change);
+            used.is_some_and(|used| used.next_of(peer) == Some(index))
         };
-        *peer != server.me && is_new && !(1..=last.saturating_add(1)).contains(index) && is_used()
+        peer != server.me && is_new && !is_in_range && is_used()
     };
     let (peer, index) = *after.next.iter().find(is_wrong)?;
     let fault = Fault::new("next-outside-log", Blame::Value(Variable::Next(peer))).peer(peer);
@@ -77,19 +82,22 @@ fn next_index<'r>(server: &Server<'r>, change: Change<'r>) -> Option<Fault> {
 fn commit_index(server: &Server, truth: &GroundTruth, change: Change) -> Option<Fault> {
     let Change { before, after, .. } = change;
     if after.commit < before.commit {
-        // Rule 5 of AppendEntries, read literally, does this for a short request.
+        // Rule 5 of AppendEntries sets commitIndex to min(leaderCommit, index of last new entry).
+        // Read literally, it lowers commitIndex if the request ends before that index.
         let is_literal =
             |append: &Append| append.commit > before.commit && append.last() == after.commit;
         let fault = Fault::new("commit-goes-back", Blame::Value(Variable::Commit));
         let fault = fault.number("from", before.commit).number("to", after.commit);
         return (!server.appends_during(change).iter().any(is_literal)).then_some(fault);
     }
+    // A snapshot contains only committed entries, so commitIndex may always rise to its index.
     if after.commit <= before.commit.max(after.log.snapshot_index) {
         return None;
     }
     let has_led = before.role == Role::Leader && before.term == after.term;
     match after.role == Role::Leader || has_led {
         true => leaders_commit(server, truth, change),
+        // If the entry really is committed, it does not matter how a follower has learned that.
         false if truth.is_committed(after, after.commit) => None,
         false if completes_majority(server, truth, after) => None,
         false => followers_commit(server, change),
@@ -101,6 +109,7 @@ fn leaders_commit(server: &Server, truth: &GroundTruth, change: Change) -> Optio
     let Change { before, after, .. } = change;
     let index = after.commit;
     let Some(term) = after.log.term_at(index) else { return Some(beyond_log(after)) };
+    // A message may have carried its sender's commitIndex, in a field that the kit cannot read.
     if index <= server.commit_heard && truth.is_committed(after, index) {
         return None;
     }
@@ -114,11 +123,14 @@ fn leaders_commit(server: &Server, truth: &GroundTruth, change: Change) -> Optio
     }
     // A majority with a later entry of this term commits this one too.
     let own = after.log.runs_from(index).find(|run| run.term == after.term);
-    let is_covered = own.and_then(|own| truth.is_majority(after, has_said(own.first)));
+    let is_committed_indirectly = own.and_then(|own| truth.is_majority(after, has_said(own.first)));
     let (count, of) = truth.count(after, has)?;
     let fault = Fault::new("commits-earlier-term", Blame::Decision(Variable::Commit));
     let fault = fault.number("index", index).number("old", term).number("term", after.term);
-    (term != after.term && is_covered != Some(true) && count < of).then_some(fault)
+    let is_on_every_server = count >= of;
+    // Otherwise a later leader may still overwrite the entry, as in figure 8.
+    let is_safe = term == after.term || is_committed_indirectly == Some(true) || is_on_every_server;
+    (!is_safe).then_some(fault)
 }
 
 /// An entry of the present term is committed once a majority has it. Its leader has it anyway.
@@ -127,6 +139,7 @@ fn completes_majority(server: &Server, truth: &GroundTruth, state: &State) -> bo
     let Some(own) = own.filter(|_| state.commit <= state.log.last()) else { return false };
     let index = own.first.max(state.commit);
     let has = |peer| peer == server.me || truth.has(peer, index, state.term);
+    // This server and the leader make two, even if the leader's latest state lacks the entry.
     truth.count(state, has).is_some_and(|(count, members)| count.max(2) > members / 2)
 }
 
@@ -134,6 +147,7 @@ fn followers_commit(server: &Server, change: Change) -> Option<Fault> {
     let Change { before, after, .. } = change;
     let index = after.commit;
     let appends = server.appends_during(change);
+    // Rule 5 of AppendEntries: leaderCommit counts only up to the request's last entry.
     let allows = |append: &Append| {
         append.term == after.term
             && has_all(after, append)

@@ -17,6 +17,7 @@ pub(crate) fn check(server: &Server, truth: &GroundTruth, change: Change) -> Opt
         let fault = Fault::new("term-goes-back", Blame::Decision(Variable::Term));
         return Some(fault.number("from", before.term).number("to", after.term));
     }
+    // A mixed step may be a part of a transition, or several. A new leader still needs its votes.
     if step.is_mixed {
         return new_leader(server, truth, change).filter(|_| before.role != Role::Leader);
     }
@@ -33,12 +34,19 @@ pub(crate) fn check(server: &Server, truth: &GroundTruth, change: Change) -> Opt
 /// Whether a step's later term comes from a message, and not from an election of its own.
 fn adopts(server: &Server, change: Change) -> bool {
     let Change { before, after, .. } = change;
-    let could_stand =
+    let handles_new_term =
+        server.message_of(change).is_some_and(|message| message.term() == after.term);
+    let has_seen_new_term = server.terms_seen.contains(&after.term);
+    // An election adds one to the server's term, or to a term that the same step has adopted.
+    let may_be_own_election =
         after.term == before.term + 1 || server.terms_seen.contains(&(after.term - 1));
+    // Some views show a candidate as a follower, but a candidate has voted for itself.
     let is_follower = after.role == Role::Follower && after.vote != Some(server.me);
-    server.message_of(change).is_some_and(|message| message.term() == after.term)
-        || server.terms_seen.contains(&after.term) && (is_follower || !could_stand)
-        || server.has_other_messages && is_follower
+    // A message that is not in the paper may contain any term, which the kit cannot read.
+    let may_have_unseen_term = server.has_other_messages;
+    handles_new_term
+        || (has_seen_new_term && (is_follower || !may_be_own_election))
+        || (may_have_unseen_term && is_follower)
 }
 
 fn adopted_term(server: &Server, change: Change) -> Option<Fault> {
@@ -49,26 +57,28 @@ fn adopted_term(server: &Server, change: Change) -> Option<Fault> {
     }
     let vote = after.vote.filter(|_| after.vote == before.vote)?;
     let requests = server.requests_during(change);
-    let mut own = requests.iter().filter(|request| request.from == vote);
-    let is_new = own.any(|request| {
+    let mut from_peer = requests.iter().filter(|request| request.from == vote);
+    // votedFor may keep its value if the same peer earns the vote again, or leads the new term.
+    let is_new_vote = from_peer.any(|request| {
         request.fact.term() == after.term
             && candidates_end(request.fact).is_none_or(|end| is_up_to_date(end, before))
     });
     let fault = Fault::new("later-term-keeps-vote", Blame::Missing(Variable::Vote));
-    (!is_new).then(|| fault.number("term", after.term).number("old", before.term).peer(vote))
+    (!is_new_vote).then(|| fault.number("term", after.term).number("old", before.term).peer(vote))
 }
 
+/// Checks a step that raises the term without a message, and so must start an election (5.2).
 fn own_term(server: &Server, truth: &GroundTruth, change: Change) -> Option<Fault> {
     let Change { before, after, step } = change;
     let fault = |id, blame| Some(Fault::new(id, blame).number("term", after.term));
-    let answers = |peer| {
+    let has_answered_recently = |peer| {
         peer == server.me || server.has_answered_since(before.term, peer, step.at - RECENT_SECONDS)
     };
-    let is_in_touch =
-        before.role == Role::Leader && truth.is_majority(before, answers) == Some(true);
+    let leads_active_majority = before.role == Role::Leader
+        && truth.is_majority(before, has_answered_recently) == Some(true);
     match (after.role, after.vote == Some(server.me)) {
         // A message of the solution's own may have asked for the election.
-        _ if is_in_touch && !server.has_other_messages => {
+        _ if leads_active_majority && !server.has_other_messages => {
             fault("leader-stands", Blame::Decision(Variable::Term))
         }
         (Role::Follower, false) => fault("term-from-nowhere", Blame::Value(Variable::Term)),
@@ -93,6 +103,7 @@ fn second_vote(server: &Server, change: Change) -> Option<Fault> {
     Some(fault.number("term", after.term).peer(first))
 }
 
+/// Whether the step may be handling a leader's request from this peer, in the step's final term.
 fn is_leader(server: &Server, change: Change, peer: usize) -> bool {
     server.requests_during(change).iter().any(|request| {
         request.from == peer
@@ -140,6 +151,7 @@ fn new_leader(server: &Server, truth: &GroundTruth, change: Change) -> Option<Fa
         return None;
     }
     let voted = |voter| voter == server.me || server.votes.contains(&(after.term, voter));
+    // The step may also change the members, so a majority of the old or the new ones is enough.
     if truth.is_majority(after, voted)? || truth.is_majority(before, voted)? {
         return None;
     }

@@ -47,6 +47,7 @@ impl<'r> GroundTruth<'r> {
         let appended = of_leaders.map(growth).fold(0, u64::saturating_add);
         let started = group.events.iter().filter(|it| matches!(it.what, EventKind::Took { .. }));
         GroundTruth {
+            // Any growth beyond the test's commands comes from the leaders' own entries.
             may_renumber: appended > started.count() as u64,
             servers: group.numbers.len(),
             persistence: group.persistence,
@@ -75,15 +76,17 @@ impl<'r> GroundTruth<'r> {
         state.is_some_and(|state| has_entry(state, index, term))
     }
 
-    /// Whether a server's log really has the committed entry at this index.
-    pub(crate) fn covers(&self, server: usize, index: u64) -> bool {
+    /// Whether a server's log really has the committed entry at this index. If that entry is
+    /// unknown, the server gets the benefit of the doubt.
+    pub(crate) fn has_committed_entry(&self, server: usize, index: u64) -> bool {
         self.committed_term(index).is_none_or(|term| self.has(server, index, term))
     }
 
     /// Whether the entry of this state at this index is committed.
     pub(crate) fn is_committed(&self, state: &State, index: u64) -> bool {
         let term = state.log.term_at(index);
-        index <= state.log.snapshot_index || term.is_some() && term == self.committed_term(index)
+        let is_in_snapshot = index <= state.log.snapshot_index;
+        is_in_snapshot || (term.is_some() && term == self.committed_term(index))
     }
 
     pub(crate) fn committed_term(&self, index: u64) -> Option<u64> {

@@ -32,13 +32,18 @@ fn snapshot_index(server: &Server, truth: &GroundTruth, change: Change) -> Optio
     }
     let own_term = before.log.term_at(index);
     if server.snapshots_received.contains(&(index, term)) {
+        // Rules 6 and 7 of InstallSnapshot: the entries after the snapshot may stay only if the log
+        // has the snapshot's last entry.
         let keeps = own_term != Some(term) && after.log.last() > index;
         let fault = Fault::new("snapshot-keeps-entries", Blame::Decision(Variable::Log));
         return keeps.then(|| fault.number("index", index).log("log", &before.log));
     }
     let fault = |id| Fault::new(id, Blame::Value(Variable::SnapshotIndex)).number("index", index);
     let taken = &server.snapshots_taken;
+    // The index must be one that the service has named, unless the test records none, or the
+    // service numbers its commands differently.
     let may_be_taken = taken.is_empty() || taken.contains(&index) || truth.may_renumber;
+    // The server's own entry shows the right term only if the server has committed it.
     let true_term = own_term.filter(|_| index <= after.commit).or(truth.committed_term(index));
     match true_term {
         Some(own) if own != term => {
@@ -61,7 +66,10 @@ fn removed(server: &Server, change: Change) -> Option<Fault> {
     let Change { before, after, .. } = change;
     let first = first_change(&before.log, &after.log);
     let (index, term) = after.log.start();
-    if first > before.log.last() || !has_entry(before, index, term) {
+    let removes_nothing = first > before.log.last();
+    // Rule 7 of InstallSnapshot discards a log that lacks the snapshot's last entry.
+    let may_discard_log = !has_entry(before, index, term);
+    if removes_nothing || may_discard_log {
         return None;
     }
     let appends = server.appends_during(change);
@@ -82,37 +90,49 @@ fn removed(server: &Server, change: Change) -> Option<Fault> {
     Some(fault.log("before", &before.log).log("after", &after.log))
 }
 
+/// Checks the entries that a step adds. A leader may create entries of its own term, and any other
+/// entry must come from an AppendEntries of the server's term.
 fn added(server: &Server, change: Change) -> Option<Fault> {
     let Change { before, after, .. } = change;
     let first = first_change(&before.log, &after.log);
-    if first > after.log.last() {
+    let adds_nothing = first > after.log.last();
+    if adds_nothing {
         return None;
     }
+    // One step may both win an election and append, or both append and step down.
     let leader = [after, before].into_iter().find(|state| state.role == Role::Leader);
-    if leader.is_some_and(|leader| after.log.runs_from(first).all(|run| run.term == leader.term)) {
+    let are_own_entries =
+        leader.is_some_and(|leader| after.log.runs_from(first).all(|run| run.term == leader.term));
+    if are_own_entries {
         return None;
     }
     let appends = server.appends_during(change);
-    // A server may keep a request that came too early, and append it after the one before it.
-    let all = server.requests.iter().filter_map(|request| Append::of(request.fact));
-    let all: Vec<Append> = all.collect();
-    let ends =
-        successors(last_brought(&appends, first - 1, after), |end| last_brought(&all, *end, after));
-    if ends.last().is_some_and(|end| end >= after.log.last()) {
+    if requests_explain(server, &appends, first, after) {
         return None;
     }
-    Some(
-        match appends.first().filter(|_| server.message_of(change).is_some() || leader.is_none()) {
-            Some(append) if append.term < after.term => stale(append, after),
-            Some(append) => wrong_entries(append, before, after),
-            None => {
-                let id =
-                    if leader.is_some() { "appends-other-term" } else { "appends-as-follower" };
-                let fault = Fault::new(id, Blame::Decision(Variable::Log));
-                fault.number("first", first).number("term", after.term)
-            }
-        },
-    )
+    // The step is wrong, and only the diagnosis is left to choose. A leader also appends without
+    // a request, so blame a request on a leader only if its step handles a message.
+    let may_blame_request = leader.is_none() || server.message_of(change).is_some();
+    Some(match appends.first().filter(|_| may_blame_request) {
+        Some(append) if append.term < after.term => stale(append, after),
+        Some(append) => wrong_entries(append, before, after),
+        None => {
+            let id = if leader.is_some() { "appends-other-term" } else { "appends-as-follower" };
+            let fault = Fault::new(id, Blame::Decision(Variable::Log));
+            fault.number("first", first).number("term", after.term)
+        }
+    })
+}
+
+/// Whether a chain of requests brings all of a state's entries from index `first` on. The chain
+/// begins with one of `pending`, the requests that the step may be handling.
+fn requests_explain(server: &Server, pending: &[Append], first: u64, state: &State) -> bool {
+    // A server may keep a request that came too early, and append it after the one before it.
+    let recent = server.requests.iter().filter_map(|request| Append::of(request.fact));
+    let recent: Vec<Append> = recent.collect();
+    let first_end = last_brought(pending, first - 1, state);
+    let ends = successors(first_end, |end| last_brought(&recent, *end, state));
+    ends.last().is_some_and(|end| end >= state.log.last())
 }
 
 /// Returns the last entry that one of these requests brings to a state's log after an index.
@@ -166,12 +186,12 @@ fn snapshot_bytes(server: &Server, change: Change) -> Option<Fault> {
     let snapshot = after.snapshot?;
     let has_moved = index > before.log.snapshot_index;
     let is_same = before.snapshot == Some(snapshot);
-    let is_test = !server.snapshots_taken.is_empty() || server.delivered > 0;
+    let is_lab_2 = !server.snapshots_taken.is_empty() || server.delivered > 0;
     let fault = match (has_moved, is_same) {
-        (true, true) if is_test || snapshot.bytes() == 0 => {
+        (true, true) if is_lab_2 || snapshot.bytes() == 0 => {
             Fault::new("snapshot-stays", Blame::Missing(Variable::Snapshot))
         }
-        (false, false) if is_test && before.snapshot.is_some_and(|old| old.bytes() > 0) => {
+        (false, false) if is_lab_2 && before.snapshot.is_some_and(|old| old.bytes() > 0) => {
             Fault::new("snapshot-replaced", Blame::Decision(Variable::Snapshot))
         }
         _ => return None,

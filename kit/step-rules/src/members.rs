@@ -69,18 +69,23 @@ impl Members {
         let old = before.members.as_ref()?;
         let moved =
             (0..truth.servers).filter(|server| old.contains(server) != new.contains(server));
-        let open = self.last_entry(truth, before);
+        let last_change = self.last_entry(truth, before);
         let fault = |id| Fault::new(id, Blame::Call("change_members"));
+        // A change of one server is safe, because every old majority overlaps every new one.
         if moved.count() > 1 {
             let fault =
                 fault("changes-several-members").with("members", Value::Servers(old.clone()));
             return Some(fault.with("named", Value::Servers(new.clone())));
         }
-        if let Some((last, _)) = open.filter(|(last, _)| *last > before.commit) {
+        if let Some((last, _)) = last_change.filter(|(last, _)| *last > before.commit) {
             return Some(fault("changes-members-twice").number("index", last));
         }
-        let has_own = after.log.term_at(before.commit).is_none_or(|term| term == after.term);
-        (!has_own).then(|| fault("changes-members-too-early").number("term", after.term))
+        // Until the leader commits an entry of its own term, an earlier leader's change may still
+        // be pending on other servers.
+        let has_committed_in_term =
+            after.log.term_at(before.commit).is_none_or(|term| term == after.term);
+        (!has_committed_in_term)
+            .then(|| fault("changes-members-too-early").number("term", after.term))
     }
 
     /// Without such an entry, a server that joins may assume any members.
@@ -97,6 +102,7 @@ impl Members {
         (members != named).then(|| fault.with("named", Value::Servers(named.clone())))
     }
 
+    /// If the only entry that names the members is overwritten, the server must stop using them.
     fn overwritten(&self, truth: &GroundTruth, change: Change, blame: Blame) -> Option<Fault> {
         let Change { before, after, .. } = change;
         let (index, named) = self.last_entry(truth, before)?;
