@@ -67,12 +67,13 @@ pub(crate) fn check<'r>(
         Found { handles: Some(request.arrived), ..found }
     };
     let fault = fault.filter(|_| !server.history.may_hide_states(request.arrived, answered));
-    // What the state never had cannot be missing from the disk.
-    let is_true = fault.as_ref().is_none_or(|fault| {
+    // Check the disk only if the state had what the reply claims. A fault of the timer, the commit
+    // index or the role does not contradict the reply.
+    let state_backs_reply = fault.as_ref().is_none_or(|fault| {
         matches!(fault.blame, Blame::Missing(Variable::Timer | Variable::Commit | Variable::Role))
     });
     let found = fault.map(blame_step);
-    let unsaved = is_true.then(|| exchange.promise(server, truth, reply)).flatten();
+    let unsaved = state_backs_reply.then(|| exchange.promise(server, truth, reply)).flatten();
     found.into_iter().chain(unsaved).collect()
 }
 
@@ -122,6 +123,7 @@ impl<'r> Exchange<'r> {
         }
         agreement.confirm(Variable::Vote);
         let end = candidates_end(self.request.fact)?;
+        // A vote that the server had cast before this request is only repeated, not decided again.
         let is_repeated = (self.first().term, self.first().vote) == (self.term(), Some(peer));
         if is_repeated || peer == server.me {
             return None;
@@ -140,12 +142,12 @@ impl<'r> Exchange<'r> {
         let step = self.history.step_handling(self.request.arrived, self.answered)?;
         let has_adopted = step.before.term < self.term() && step.after.term == self.term();
         let is_free = |state: &&State| state.vote.is_none() && is_up_to_date(end, state);
-        let is_needless = has_adopted
-            && self.states.len() == 2
-            && self.current.iter().all(is_free)
-            && !truth.members.may_change()
-            && (!has_end(self.last(), end)
-                || truth.is_refusal_mutual(server.me, self.request.from));
+        let has_changed_once = self.states.len() == 2;
+        let could_grant = has_adopted && has_changed_once && self.current.iter().all(is_free);
+        // This records the refusal, so it must run only if the other conditions hold.
+        let may_have_priority =
+            || has_end(self.last(), end) && !truth.is_refusal_mutual(server.me, self.request.from);
+        let is_needless = could_grant && !truth.members.may_change() && !may_have_priority();
         let fault = Fault::new("vote-refused", Blame::Reply(Variable::Vote));
         is_needless.then(|| {
             let (index, term) = (self.last().log.last(), self.last().log.last_term());
@@ -178,15 +180,16 @@ impl<'r> Exchange<'r> {
         let append = Append::of(self.request.fact)?;
         let index = append.previous_index;
         let has_previous = |state: &&State| state.log.term_at(index) == Some(append.previous_term);
-        // Before the first entry any term is allowed, and so is a refusal of any but 0.
-        let is_plain = matches!(self.request.fact, Fact::AppendEntries { previous_term, .. }
+        // `Append` reads the term at index 0 as 0. A server may refuse any other term there.
+        let is_term_as_sent = matches!(self.request.fact, Fact::AppendEntries { previous_term, .. }
             if *previous_term == append.previous_term);
-        let is_needless =
-            is_plain && self.last().term == append.term && self.states.iter().all(has_previous);
+        let is_needless = is_term_as_sent
+            && self.last().term == append.term
+            && self.states.iter().all(has_previous);
         server.needless_refusals += usize::from(is_needless);
         let fault = Fault::new("matching-entries-refused", Blame::Reply(Variable::Log));
         let fault = fault.number("index", index).number("term", append.previous_term);
-        // A denial takes back an acknowledgement.
+        // To deny an entry that the server has acknowledged is wrong even the first time.
         let is_promised =
             server.promises.entry.is_some_and(|(last, ..)| (1..=last).contains(&index));
         let is_wrong = is_promised || server.needless_refusals > MAX_NEEDLESS_REFUSALS;
@@ -252,7 +255,9 @@ impl<'r> Exchange<'r> {
                     .max(self.last().log.term_at(commit).map(|term| (commit, term)));
                 let (index, entry_term) = (append.last(), append.last_term());
                 let known = server.promises.entry;
-                if known.is_none_or(|(known, term, _)| (entry_term, index) > (term, known)) {
+                let is_more_up_to_date =
+                    known.is_none_or(|(known, term, _)| (entry_term, index) > (term, known));
+                if is_more_up_to_date {
                     server.promises.entry = Some((index, entry_term, self.answered));
                 }
                 let log = (!has_entry(saved, index, entry_term)).then_some(Variable::Log);
@@ -261,6 +266,7 @@ impl<'r> Exchange<'r> {
             _ => None,
         };
         server.promises.term = server.promises.term.max(reply.term().min(self.last().term));
+        // Once a later term is on the disk, the vote or the entries may have been replaced.
         let variable = unsaved.filter(|_| truth.persistence && saved.term <= term)?;
         Some(super::outputs::unsaved(server, variable, self.answered))
     }

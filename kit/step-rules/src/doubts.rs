@@ -66,7 +66,7 @@ fn implausible(events: &[Event], records: &[Record]) -> Option<Variable> {
         _ => None,
     });
     let states: Vec<&State> = states.collect();
-    let new = states.first()?;
+    let initial = states.first()?;
     // Two variables are swapped if the one that should be lower never is.
     let is_swapped = |pairs: Vec<(u64, u64)>| {
         pairs.iter().all(|(low, high)| low >= high) && pairs.iter().any(|(low, high)| low > high)
@@ -82,12 +82,14 @@ fn implausible(events: &[Event], records: &[Record]) -> Option<Variable> {
     let has_snapshot =
         |event: &Event| matches!(event.what, EventKind::Saved { snapshot_bytes: 1.., .. });
     let with_snapshot = || states.iter().filter(|state| state.log.snapshot_index > 0);
+    // A server has saved a snapshot, but no state shows a snapshot with a term.
     let lacks_snapshot = with_snapshot().all(|state| state.log.snapshot_term == 0)
         && events.iter().any(has_snapshot);
     let checks = [
-        (Variable::Log, new.term == 0 && new.log.last() > 0),
-        (Variable::Vote, new.term == 0 && new.vote.is_some()),
-        (Variable::Commit, new.term == 0 && new.commit > 0),
+        // In term 0, a server has seen no election yet, so it has no entries and no vote.
+        (Variable::Log, initial.term == 0 && initial.log.last() > 0),
+        (Variable::Vote, initial.term == 0 && initial.vote.is_some()),
+        (Variable::Commit, initial.term == 0 && initial.commit > 0),
         (Variable::Applied, is_swapped(applied.collect())),
         (Variable::Match(0), is_swapped(states.iter().flat_map(peers).collect())),
         (Variable::SnapshotIndex, lacks_snapshot),

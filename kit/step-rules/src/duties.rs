@@ -114,6 +114,7 @@ pub(crate) fn on_step<'r>(
 /// Returns the last entry that the leader's own matchIndex lets it commit.
 fn committable(me: usize, truth: &GroundTruth, state: &State) -> Option<Task> {
     let indexes = state.matched.iter().map(|(_, index)| *index).chain([state.log.last()]);
+    // Figure 2's last rule for leaders: a majority has the entry, and it is of the current term.
     let is_ready = |index: &u64| {
         let has = |peer| peer == me || state.match_of(peer).is_some_and(|own| own >= *index);
         *index > state.commit
@@ -177,52 +178,71 @@ impl<'r> Duties<'r> {
         (2 * count > of).then_some(Task::Lead(count, of))
     }
 
-    /// Counts the replies in a row that should have moved a peer's index, and have not.
+    /// Counts the replies in a row that should have moved the leader's nextIndex or matchIndex for
+    /// a peer, and have not. Returns a fault, in the first of those steps, if there are too many.
     fn on_reply(&mut self, handling: Handling<'r>, truth: &GroundTruth) -> Option<Found<'r>> {
+        match handling.reply.acknowledged() {
+            None => self.on_refusal(handling, truth),
+            Some(last) => self.on_acknowledgement(last, handling, truth),
+        }
+    }
+
+    /// Figure 2: if AppendEntries fails because the logs differ, the leader lowers nextIndex.
+    fn on_refusal(&mut self, handling: Handling<'r>, truth: &GroundTruth) -> Option<Found<'r>> {
         let Handling { change, reply, .. } = handling;
-        let (peer, state) = (reply.from, change.after);
-        let (next, matched) = (Variable::Next(peer), Variable::Match(peer));
-        let append = Append::of(reply.request);
-        let fault = |id, variable| Fault::new(id, Blame::Missing(variable)).peer(peer);
-        let Some(last) = reply.acknowledged() else {
-            let previous = append?.previous_index;
-            let index = state.next_of(peer)?;
-            let fault =
-                fault("next-stays", next).number("previous", previous).number("index", index);
-            // A refusal may be older than what the peer has acknowledged since.
-            // Without the leader's term, it may be meant for a leader that is out of date.
-            let is_news = state.match_of(peer).is_none_or(|matched| matched < previous)
-                && reply.fact.term() == state.term;
-            return self
-                .count(next, is_news && index > previous, handling, truth)
-                .map(|first| fault.in_step(first));
-        };
-        // A heartbeat need not move matchIndex, and a piece of a snapshot must not.
-        let is_news = match (append, reply.request) {
+        let peer = reply.from;
+        let state = change.after;
+        let previous = Append::of(reply.request)?.previous_index;
+        let next_index = state.next_of(peer)?;
+        // A refusal may be older than what the peer has acknowledged since.
+        let is_outdated = state.match_of(peer).is_some_and(|matched| matched >= previous);
+        // Without the leader's term, a refusal may be meant for a leader that is out of date.
+        let has_leaders_term = reply.fact.term() == state.term;
+        let should_be_lower = !is_outdated && has_leaders_term && next_index > previous;
+        let first = self.count_useless(Variable::Next(peer), should_be_lower, handling, truth)?;
+        let fault = Fault::new("next-stays", Blame::Missing(Variable::Next(peer))).peer(peer);
+        Some(fault.number("previous", previous).number("index", next_index).in_step(first))
+    }
+
+    /// Figure 2: if a peer has accepted the entries up to `last`, the leader raises matchIndex to
+    /// `last`, and nextIndex beyond it.
+    fn on_acknowledgement(
+        &mut self,
+        last: u64,
+        handling: Handling<'r>,
+        truth: &GroundTruth,
+    ) -> Option<Found<'r>> {
+        let Handling { change, reply, .. } = handling;
+        let peer = reply.from;
+        let state = change.after;
+        let next = Variable::Next(peer);
+        let matched = Variable::Match(peer);
+        // A heartbeat need not move matchIndex, and a piece of a snapshot must not. So a snapshot
+        // counts only once the peer really has its last entry.
+        let shows_progress = match (Append::of(reply.request), reply.request) {
             (Some(append), _) => !append.entry_terms.is_empty(),
             (_, Fact::InstallSnapshot { last_term, .. }) => truth.has(peer, last, *last_term),
             _ => false,
         };
-        let is_behind =
-            |index: Option<u64>, wanted| is_news && index.is_some_and(|index| index < wanted);
-        let next_stays = self.count(
-            next,
-            is_behind(state.next_of(peer), last.saturating_add(1)),
-            handling,
-            truth,
-        );
+        let is_behind = |index: Option<u64>, wanted| {
+            shows_progress && index.is_some_and(|index| index < wanted)
+        };
+        let is_next_behind = is_behind(state.next_of(peer), last.saturating_add(1));
         let is_match_behind = is_behind(state.match_of(peer), last);
-        let match_stays = is_news.then(|| self.count(matched, is_match_behind, handling, truth));
+        let next_stays = self.count_useless(next, is_next_behind, handling, truth);
+        let match_stays =
+            shows_progress.then(|| self.count_useless(matched, is_match_behind, handling, truth));
         let (first, id, variable) = match (match_stays.flatten(), next_stays) {
             (Some(first), _) => (first, "match-stays", matched),
             (None, Some(first)) => (first, "next-stays-behind", next),
             (None, None) => return None,
         };
-        Some(fault(id, variable).number("last", last).in_step(first))
+        let fault = Fault::new(id, Blame::Missing(variable)).peer(peer);
+        Some(fault.number("last", last).in_step(first))
     }
 
     /// Returns the first of the useless replies, if there are too many.
-    fn count(
+    fn count_useless(
         &mut self,
         variable: Variable,
         is_useless: bool,

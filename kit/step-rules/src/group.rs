@@ -51,6 +51,7 @@ impl<'r> Group<'r> {
             EventKind::Sent { call } => self.is_inside(call) && call.fact.is_none(),
             EventKind::Delivered { call, fact: None } => self.is_inside(call),
             EventKind::Delivered { call, fact: Some(Fact::Other) } => {
+                // The reply to InstallSnapshot may be `Other`, if it answers only one piece.
                 matches!(call.fact, Some(Fact::RequestVote { .. } | Fact::AppendEntries { .. }))
             }
             _ => false,

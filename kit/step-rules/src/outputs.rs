@@ -158,6 +158,7 @@ fn promise<'r>(
     server.promises.term = server.promises.term.max(term);
     server.promises.vote = server.promises.vote.max(Some((term, server.me)));
     let saved = server.saved;
+    // A request may leave after its term has ended, when the disk has a later term and vote.
     if !truth.persistence || saved.term > term {
         return None;
     }
@@ -218,11 +219,12 @@ fn took<'r>(
     let is_own =
         |state: &State| index < state.log.snapshot_index || state.log.term_at(index) == Some(term);
     let change = server.history.last_change_of(Variable::Log, event);
-    let has_appended = change.is_some_and(|change| {
+    // The last change of the log has added an entry whose index `start` has never returned.
+    let has_unclaimed_entry = change.is_some_and(|change| {
         change.after.term == term && !server.commands.contains(&(term, change.after.log.last()))
     });
     let is_wrong =
-        has_appended && !truth.may_renumber && !states_of(server, term, event).any(is_own);
+        has_unclaimed_entry && !truth.may_renumber && !states_of(server, term, event).any(is_own);
     (is_repeated || is_wrong).then(|| fault("starts-at-other-index").in_step(change))
 }
 

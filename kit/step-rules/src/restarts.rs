@@ -15,12 +15,14 @@ pub(crate) fn check<'r>(
     let start = server.history.start;
     let earlier = earlier.filter(|_| truth.persistence && server.history.is_start_known())?;
     server.promises = earlier.promises;
-    // Entries of an earlier incarnation may be replaced from now on.
+    // A leader may replace the promised entry at any time after the restart. Event 0 makes `lost`
+    // look for that in every state of this incarnation.
     server.promises.entry = earlier.promises.entry.map(|(index, term, _)| (index, term, 0));
     if let Some(variable) = lost(earlier, start) {
         let fault = differs("restart-loses", variable, earlier.history.last_state(), start);
         return Some(fault.in_step(last_unsaved_change(earlier, variable)));
     }
+    // A value may come from a state that was never recorded, unless the history is complete.
     let is_complete =
         !earlier.history.is_unfinished && !earlier.history.may_hide_states(0, u64::MAX);
     if let Some(variable) = invented(earlier, start).filter(|_| is_complete) {
@@ -59,14 +61,16 @@ fn lost(earlier: &Server, start: &State) -> Option<Variable> {
         return Some(Variable::Term);
     }
     let is_forgotten = |(term, vote)| start.term == term && start.vote != Some(vote);
-    let is_still = |state: &State| {
+    // A server may replace its vote with the term's leader before it crashes. That is not a loss.
+    let has_promised_vote = |state: &State| {
         Some((state.term, state.vote)) == promises.vote.map(|(term, vote)| (term, Some(vote)))
     };
-    if promises.vote.is_some_and(is_forgotten) && is_still(earlier.history.last_state()) {
+    if promises.vote.is_some_and(is_forgotten) && has_promised_vote(earlier.history.last_state()) {
         return Some(Variable::Vote);
     }
     let (index, term, event) = promises.entry?;
     let later = earlier.history.states_between(event, u64::MAX);
+    // A later leader may overwrite an acknowledged entry (5.3). That is not a loss either.
     let was_kept = later.iter().all(|state| has_entry(state, index, term));
     let is_lost = was_kept && !earlier.history.is_unfinished && !has_entry(start, index, term);
     is_lost.then_some(match start.log.snapshot_index == index {

@@ -61,20 +61,21 @@ pub(crate) fn on_event<'r>(
         }
         EventKind::Answered { call, fact: Some(Fact::Appended { matched, .. }), .. } => {
             let append = Append::of_call(call).filter(|append| append.term == server.state.term)?;
-            let last = (append.previous_index, append.previous_term);
-            let lacks =
-                !matched && server.state.log.term_at(last.0).is_none_or(|term| term != last.1);
-            let arrived =
-                server.snapshots_confirmed.get(&last).filter(|_| lacks && last.0 > covered);
+            let index = append.previous_index;
+            let has_previous = server.state.log.term_at(index) == Some(append.previous_term);
+            let is_refused_as_missing = !matched && !has_previous && index > covered;
+            // A server that has confirmed a snapshot should have the snapshot's last entry.
+            let confirmed = server.snapshots_confirmed.get(&(index, append.previous_term));
+            let arrived = confirmed.filter(|_| is_refused_as_missing);
             let Some(&arrived) = arrived else {
                 waits.uninstalled = None;
                 return None;
             };
-            let is_ignored = is_ignored(&mut waits.uninstalled, last.0, now, truth);
+            let is_ignored = is_ignored(&mut waits.uninstalled, index, now, truth);
             let fault =
                 Fault::new("snapshot-not-installed", Blame::Missing(Variable::SnapshotIndex));
             let step = server.history.step_handling(arrived, event.number)?;
-            is_ignored.then(|| fault.number("index", last.0).in_step(step))
+            is_ignored.then(|| fault.number("index", index).in_step(step))
         }
         _ => None,
     }
