@@ -103,7 +103,7 @@ impl Clue {
 
     /// Whether it matters that a person with an equal id has another name. A second equal id
     /// settles the question, and one list may have the name in Chinese and the other in Pinyin.
-    pub fn doubts(&self, person: &Person) -> bool {
+    pub fn name_mismatch_matters(&self, person: &Person) -> bool {
         let ours = letters(&self.name);
         let theirs = letters(&person.name);
         let is_latin = |name: &str| name.contains(|it: char| it.is_ascii_alphabetic());
@@ -117,7 +117,7 @@ impl Clue {
     pub fn contradicts(&self, person: &Person) -> bool {
         let shares_word =
             has_word_of(&self.name, &person.name) || has_word_of(&person.name, &self.name);
-        self.doubts(person) && !shares_word
+        self.name_mismatch_matters(person) && !shares_word
     }
 }
 

@@ -110,12 +110,12 @@ impl People {
 
         let confirmed = &named & &with_some_id;
         if !confirmed.is_empty() {
-            return self.only(&confirmed, with_some_id != confirmed);
+            return self.unique_match(&confirmed, with_some_id != confirmed);
         }
-        let with_number = self.those(&named, |person| has_number(person, clue));
+        let with_number = self.filter(&named, |person| has_number(person, clue));
         if !with_number.is_empty() {
             let has_rival = with_number != named || !with_some_id.is_empty();
-            return self.only(&with_number, has_rival);
+            return self.unique_match(&with_number, has_rival);
         }
         if with_id.is_empty() {
             self.find_by_name(clue, &named, &with_inner_id)
@@ -132,15 +132,15 @@ impl People {
         with_id: &Students,
     ) -> Result<Match, String> {
         if !clue.is_real_name {
-            let rivals = self.those(named, |person| are_equivalent(&person.name, &clue.text));
-            return self.only(&(with_id | &rivals), false);
+            let rivals = self.filter(named, |person| are_equivalent(&person.name, &clue.text));
+            return self.unique_match(&(with_id | &rivals), false);
         }
         if !named.is_empty() {
-            return self.only(&(with_id | named), true);
+            return self.unique_match(&(with_id | named), true);
         }
-        let possible = self.those(with_id, |person| !clue.contradicts(person));
-        let is_loose = possible.iter().any(|it| clue.doubts(&self.all[*it]));
-        self.only(&possible, is_loose)
+        let possible = self.filter(with_id, |person| !clue.contradicts(person));
+        let is_loose = possible.iter().any(|it| clue.name_mismatch_matters(&self.all[*it]));
+        self.unique_match(&possible, is_loose)
     }
 
     /// Decides if no student has the clue's id, except perhaps an id inside its text.
@@ -155,15 +155,15 @@ impl People {
             let is_exact = !clue.is_real_name && is_whole_text(person);
             is_exact || !with_inner_id.is_empty() || !clue.excludes(person)
         };
-        let named = self.those(named, may_be_meant);
-        let mut fitting = self.those(&named, is_whole_text);
+        let named = self.filter(named, may_be_meant);
+        let mut fitting = self.filter(&named, is_whole_text);
         if fitting.is_empty() {
             fitting = &(&named | with_inner_id) | &self.with_any_id(&clue.logins);
         }
         let is_certain = |person: &Person| {
             are_equivalent(&person.name, &clue.text) && !clue.has_other_id_than(person)
         };
-        self.only(&fitting, self.those(&fitting, is_certain).is_empty())
+        self.unique_match(&fitting, self.filter(&fitting, is_certain).is_empty())
     }
 
     fn with_name(&self, clue: &Clue) -> Students {
@@ -175,11 +175,11 @@ impl People {
         ids.iter().filter_map(|id| self.by_id.get(&lowercase(id))).flatten().copied().collect()
     }
 
-    fn those(&self, students: &Students, is_wanted: impl Fn(&Person) -> bool) -> Students {
+    fn filter(&self, students: &Students, is_wanted: impl Fn(&Person) -> bool) -> Students {
         students.iter().copied().filter(|it| is_wanted(&self.all[*it])).collect()
     }
 
-    fn only(&self, fitting: &Students, is_loose: bool) -> Result<Match, String> {
+    fn unique_match(&self, fitting: &Students, is_loose: bool) -> Result<Match, String> {
         let students = fitting.iter().copied();
         match fitting.len() {
             2.. => Err(format!("fits {}", self.list(students))),

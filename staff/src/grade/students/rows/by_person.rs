@@ -45,12 +45,12 @@ pub fn assign(assigned: &mut Assigned, saved_rows: &SavedRows) -> Result<(), Str
     let mut doubts = Doubts::default();
     for (work, team) in assigned.works.iter_mut().zip(teams) {
         doubts.add_team(work, &team, &listed);
-        let Team { members, strangers, .. } = team;
-        if members.is_empty() && strangers.is_empty() {
+        let Team { members, unlisted, .. } = team;
+        if members.is_empty() && unlisted.is_empty() {
             continue;
         }
         work.rows = members.iter().map(|member| listed[*member].clone()).collect();
-        work.rows.extend(strangers.into_iter().map(|it| matcher.row_of_stranger(it, saved)));
+        work.rows.extend(unlisted.into_iter().map(|it| matcher.row_of_unlisted(it, saved)));
         if let Some(status) = roster.and_then(|roster| roster.status(*members.first()?)) {
             let late = moodle::is_late(status);
             let deliveries = work.handed_in.deliveries.iter_mut();
@@ -71,7 +71,7 @@ pub fn assign(assigned: &mut Assigned, saved_rows: &SavedRows) -> Result<(), Str
 struct Doubts<'d> {
     unmatched: Vec<String>,
     /// Gradescope's submitters whom the roster lacks.
-    strangers: Vec<String>,
+    unlisted: Vec<String>,
     loose: Vec<String>,
     /// The statuses in Moodle's worksheet that do not show whether an upload was late.
     unknown_statuses: Vec<&'d str>,
@@ -81,9 +81,9 @@ impl Doubts<'_> {
     /// The work still has the rows that its name gave it.
     fn add_team(&mut self, work: &Work, team: &Team, listed: &[Row]) {
         let upload = &work.handed_in.name;
-        self.strangers.extend(team.strangers.iter().map(|person| format!("{person} in {upload}")));
+        self.unlisted.extend(team.unlisted.iter().map(|person| format!("{person} in {upload}")));
         let mut loose: Vec<&Row> = team.loose_members.iter().map(|it| &listed[*it]).collect();
-        if team.members.is_empty() && team.strangers.is_empty() {
+        if team.members.is_empty() && team.unlisted.is_empty() {
             // An earlier upload of the same name may have gone to a listed student.
             loose
                 .extend(listed.iter().filter(|it| work.rows.iter().any(|row| row.name == it.name)));
@@ -97,9 +97,9 @@ impl Doubts<'_> {
         let unmatched = notice_of_list("these uploads belong to no listed student", self.unmatched);
         let advice = "To assign one, rename it to its student's id, or correct the roster";
         let unmatched = unmatched.map(|notice| format!("{notice}. {advice}"));
-        let strangers = notice_of_list("the roster does not list these submitters", self.strangers);
+        let unlisted = notice_of_list("the roster does not list these submitters", self.unlisted);
         let advice = format!("To assign one, enter their id as `:sid:` in {METADATA_FILE}");
-        let strangers = strangers.map(|notice| format!("{notice}. {advice}"));
+        let unlisted = unlisted.map(|notice| format!("{notice}. {advice}"));
         let loose = notice_of_list("these names do not match exactly, so check them", self.loose);
         let loose = loose.map(|notice| format!("{notice}. {WRONG_MATCH_ADVICE}"));
         let lateness = self.unknown_statuses.first().map(|status| {
@@ -109,7 +109,7 @@ impl Doubts<'_> {
                 self.unknown_statuses.len()
             )
         });
-        [unmatched, strangers, loose, lateness].into_iter().flatten()
+        [unmatched, unlisted, loose, lateness].into_iter().flatten()
     }
 }
 
@@ -149,7 +149,7 @@ struct Team {
     /// The members whose match the staff must check.
     loose_members: Vec<usize>,
     /// The submitters whom the roster lacks.
-    strangers: Vec<Person>,
+    unlisted: Vec<Person>,
 }
 
 impl Team {
@@ -179,7 +179,7 @@ impl Matcher<'_> {
         for person in &handed_in.team {
             let found = self.people.find(&Clue::of_submitter(person))?;
             if found.is_nobody() {
-                team.strangers.push(person.clone());
+                team.unlisted.push(person.clone());
             }
             team.add(found);
         }
@@ -189,7 +189,7 @@ impl Matcher<'_> {
         Ok(team)
     }
 
-    fn row_of_stranger(&mut self, person: Person, saved: &[Grade]) -> Row {
+    fn row_of_unlisted(&mut self, person: Person, saved: &[Grade]) -> Row {
         match saved.iter().find(|grade| grade.student.as_ref().is_some_and(|it| it.is(&person))) {
             Some(grade) => Row::of(grade),
             None => Row { name: self.free_name(&person), student: Some(person) },
