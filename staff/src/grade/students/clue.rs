@@ -146,6 +146,8 @@ fn has_word_of(name: &str, other: &str) -> bool {
     // Canvas joins the words of a name, and a short word such as `li` is then part of many names.
     let [joined] = &own[..] else { return false };
     let is_word = |rest: &str| others.iter().any(|word| word == rest);
+    // So the shorter a word is, the more exactly it must fit. Two letters must begin the name and
+    // be followed by another whole word.
     others.iter().any(|word| match word.len() {
         ..3 => joined.strip_prefix(word).is_some_and(is_word),
         3 => joined.starts_with(word) || joined.ends_with(word),

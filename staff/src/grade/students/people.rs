@@ -110,8 +110,10 @@ impl People {
 
         let confirmed = &named & &with_some_id;
         if !confirmed.is_empty() {
-            return self.unique_match(&confirmed, with_some_id != confirmed);
+            let has_id_of_another = with_some_id != confirmed;
+            return self.unique_match(&confirmed, has_id_of_another);
         }
+        // A number confirms a name even with leading zeros: `0007_bo` is the Bo with id 7.
         let with_number = self.filter(&named, |person| has_number(person, clue));
         if !with_number.is_empty() {
             let has_rival = with_number != named || !with_some_id.is_empty();
@@ -131,10 +133,12 @@ impl People {
         named: &Students,
         with_id: &Students,
     ) -> Result<Match, String> {
+        // The whole text is one student's id, but it may also be another student's name.
         if !clue.is_real_name {
             let rivals = self.filter(named, |person| are_equivalent(&person.name, &clue.text));
             return self.unique_match(&(with_id | &rivals), false);
         }
+        // The id and the name belong to different students, so the match is refused as ambiguous.
         if !named.is_empty() {
             return self.unique_match(&(with_id | named), true);
         }
@@ -143,7 +147,8 @@ impl People {
         self.unique_match(&possible, is_loose)
     }
 
-    /// Decides if no student has the clue's id, except perhaps an id inside its text.
+    /// Finds the student when nobody has the clue's id. `named` are the students whose names fit
+    /// loosely. `with_inner_id` are other students, whose ids occur inside the clue's text.
     fn find_by_name(
         &self,
         clue: &Clue,
@@ -151,19 +156,26 @@ impl People {
         with_inner_id: &Students,
     ) -> Result<Match, String> {
         let is_whole_text = |person: &Person| are_identical(&person.name, &clue.text);
+        let has_id_of_another = !with_inner_id.is_empty();
+        // A namesake whose id differs is another person: `1099_bo` is not the Bo with id 7.
         let may_be_meant = |person: &Person| {
-            let is_exact = !clue.is_real_name && is_whole_text(person);
-            is_exact || !with_inner_id.is_empty() || !clue.excludes(person)
+            // If an upload has exactly a student's name, any digits in it are not an id.
+            let is_exact_upload_name = !clue.is_real_name && is_whole_text(person);
+            // If 1001 is Ann's id, Bo stays a candidate for `1001_bo`, so that it is ambiguous.
+            is_exact_upload_name || has_id_of_another || !clue.excludes(person)
         };
         let named = self.filter(named, may_be_meant);
+        // An identical name wins. Otherwise loose names, inner ids and logins all count equally.
         let mut fitting = self.filter(&named, is_whole_text);
         if fitting.is_empty() {
             fitting = &(&named | with_inner_id) | &self.with_any_id(&clue.logins);
         }
+        // The staff must check the match, unless the text is the name and no id disagrees.
         let is_certain = |person: &Person| {
             are_equivalent(&person.name, &clue.text) && !clue.has_other_id_than(person)
         };
-        self.unique_match(&fitting, self.filter(&fitting, is_certain).is_empty())
+        let is_loose = self.filter(&fitting, is_certain).is_empty();
+        self.unique_match(&fitting, is_loose)
     }
 
     fn with_name(&self, clue: &Clue) -> Students {
@@ -179,6 +191,7 @@ impl People {
         students.iter().copied().filter(|it| is_wanted(&self.all[*it])).collect()
     }
 
+    /// Returns the one student who fits, or nobody. Several students are an error.
     fn unique_match(&self, fitting: &Students, is_loose: bool) -> Result<Match, String> {
         let students = fitting.iter().copied();
         match fitting.len() {

@@ -67,6 +67,7 @@ impl Roster {
         let service = service_of(&table);
         let is_moodle = service == Some(Service::Moodle);
         let mut ids: Vec<usize> = IDS.iter().filter_map(|it| table.column(&[it])).collect();
+        // Moodle's first column numbers the participants of one assignment, so it is not an id.
         ids.retain(|column| !is_moodle || *column > 0);
         let names = match table.column(NAMES) {
             Some(column) => [Some(column), None],

@@ -44,6 +44,7 @@ impl Roster {
         let group = self.members_of(&uploader.name)?;
         match (participant.is_nobody(), group.is_nobody()) {
             (_, true) => Ok(participant),
+            // A participant and a group both fit, and neither exactly.
             (false, _) if group.is_loose => {
                 let student = self.people.list(participant.students);
                 Err(format!("fits {student} and the group of {}", self.people.list(group.students)))
@@ -85,7 +86,10 @@ impl Roster {
         // In the name of an upload, Moodle writes a blank for an underscore.
         let as_exported = self.groups_that(|group| are_identical(&group.replace('_', " "), name));
         let mut fitting = self.groups_that(|group| are_identical(group, name));
-        let is_loose = as_exported.len() > 1 || (fitting.is_empty() && as_exported.is_empty());
+        // The groups `a b` and `a_b` get the same name in an export, so even `a b` is uncertain.
+        let is_shared_name = as_exported.len() > 1;
+        let has_no_exact_group = fitting.is_empty() && as_exported.is_empty();
+        let is_loose = is_shared_name || has_no_exact_group;
         if fitting.is_empty() {
             fitting =
                 if as_exported.is_empty() { self.groups_that(is_similar) } else { as_exported };

@@ -21,6 +21,7 @@ pub fn assign(students: Vec<Student>, saved: &[Grade], has_canvas_roster: bool) 
 
     let mut assigned = Assigned::default();
     for mut student in students {
+        // Only Canvas shows lateness in a name. In any other export, the word is there by chance.
         if !is_canvas {
             student.deliveries.iter_mut().for_each(|it| it.origin.late = None);
         }
@@ -28,11 +29,14 @@ pub fn assign(students: Vec<Student>, saved: &[Grade], has_canvas_roster: bool) 
         let key = student_key(name, is_canvas);
         let is_alone = counts[&key] == 1;
         let mut own = rows.get(&key).cloned().unwrap_or_default();
+        // If several uploads share a key, only an identical name shows whose row it is.
         own.retain(|grade| is_alone || are_identical(&grade.name, name));
         own.sort_by_key(|grade| grade.name != *name);
         let new = new_row(&student, is_canvas && is_alone);
         let mut similar = similar.get(&student_key(name, true)).into_iter().flatten();
-        if let Some(other) = similar.find(|it| own.is_empty() && !names.contains(&it.name)) {
+        // The upload gets a new row, although a similar saved row has no upload of its own name.
+        let may_be_same_student = |grade: &&&Grade| own.is_empty() && !names.contains(&grade.name);
+        if let Some(other) = similar.find(may_be_same_student) {
             let other = &other.name;
             let notice = format!("{name} and the saved row {other} count as different students");
             assigned.notices.push(notice);

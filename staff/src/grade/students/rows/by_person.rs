@@ -120,7 +120,9 @@ fn check_worksheet(works: &[Work], saved_rows: &SavedRows) -> Result<(), String>
     let uploads = works.iter().map(|work| work.handed_in.exported_name());
     let mut uploads: Vec<&str> = uploads.chain(saved_rows.uploads().map(String::as_str)).collect();
     uploads.retain(|name| ExportedName::parse(name).map(|it| it.service) == worksheet.service);
-    match uploads.first().filter(|_| !uploads.iter().any(|name| worksheet.lists(name))) {
+    // Moodle numbers the participants anew in each assignment, so a wrong worksheet lists none.
+    let lists_any_upload = uploads.iter().any(|name| worksheet.lists(name));
+    match uploads.first().filter(|_| !lists_any_upload) {
         None => Ok(()),
         Some(name) => Err(format!(
             "the roster lists none of the uploads, such as {name}: use this assignment's worksheet"

@@ -35,6 +35,8 @@ impl SavedRows<'_> {
             let continued = continued.get(name.as_str()).copied();
             let found = match (self.owner_of(grade), continued) {
                 (Ok(found), _) if !found.is_nobody() => found,
+                // Only the upload links the row to a student. If the row names a student already,
+                // that may be another person, so the staff must check.
                 (_, Some(_)) if grade.student.is_some() => Match::loose(continued),
                 (_, Some(_)) => Match::certain(continued),
                 (found, None) => {
@@ -67,6 +69,7 @@ impl SavedRows<'_> {
         mut grades: Vec<&Grade>,
         notices: &mut Vec<String>,
     ) -> Result<String, String> {
+        // Prefer a row with points for this command's parts, then one that names its student.
         grades.sort_by_key(|grade| (!self.has_these_parts(grade), grade.student.is_none()));
         let name = &grades[0].name;
         for other in &grades[1..] {
