@@ -21,7 +21,8 @@ fn measured(lates: &[u32], cores: impl Fn(Duration) -> Reading) -> WakeupDelays 
 fn late_wakeups_are_counted_and_the_worst_is_kept() {
     let lateness = measured(&[0, 21, 3, 700, 20, 21], |_| Reading::default());
     let expected = WakeupDelays { worst_seconds: 0.7, late_wakeups: 3, ..WakeupDelays::default() };
-    assert_eq!(lateness, expected);
+    assert_eq!(WakeupDelays { delay_share: None, ..lateness }, expected);
+    assert!(lateness.delay_share.is_some_and(|share| share > 0.5), "{lateness:?}");
     assert!(
         !measured(&[20; 1000], |_| Reading::default()).may_affect_test(),
         "20 ms are not yet late"
