@@ -153,7 +153,8 @@ impl RunVerdict {
 
     /// Whether the solution is at fault.
     pub fn is_failure(self) -> bool {
-        (RunVerdict::Fail..=RunVerdict::Differs).contains(&self)
+        use RunVerdict::*;
+        matches!(self, Fail | Timeout | Crash | Memory | Differs)
     }
 
     pub fn as_str(self) -> &'static str {

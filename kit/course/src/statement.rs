@@ -104,11 +104,11 @@ mod tests {
 
     #[test]
     fn each_check_begins_with_its_observation_and_has_an_expectation() {
-        let without_check = CauseId::NoOwnVote..=CauseId::ServerProcessEnded;
+        let without_check = [crate::CauseGroup::KnownPanics, crate::CauseGroup::Runtime];
         for id in CauseId::ALL.iter().copied() {
             let Statement { observed, expected, .. } = stated(id, "S1 did this (limit 3)");
             assert_eq!(observed, "S1 did this (limit 3)", "{id:?}");
-            assert!(expected.is_some() || without_check.contains(&id), "{id:?}");
+            assert!(expected.is_some() || without_check.contains(&id.group()), "{id:?}");
             let states_fault = !id.claims_a_property() && expected.as_deref() == Some(id.claim());
             assert!(!states_fault, "{id:?}");
         }

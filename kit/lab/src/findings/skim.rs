@@ -1,7 +1,7 @@
 //! Reads only what explains the failure of a service, if its run is long. A clerk that retries for
 //! a minute leaves 40 MB of events. Most are Raft's, and parsing them takes longer than the run.
 
-use course::{CauseId, Run, SortedMap, SortedSet};
+use course::{CauseGroup, CauseId, Run, SortedMap, SortedSet};
 use std::ops::RangeInclusive;
 use std::path::Path;
 use trace::file::{self, AnnotatedTrace};
@@ -23,10 +23,9 @@ pub fn is_long(path: &Path) -> bool {
 
 /// Returns `None` if the whole file is needed, or is quick to read.
 pub fn read(path: &Path, run: &Run) -> Option<AnnotatedTrace> {
-    // The story of a submit needs Raft's messages.
-    let of_submits = CauseId::LeaderAnswers..=CauseId::SubmitOwnAnswer;
     let id = CauseId::from_id(&run.failure_cause().id)?;
-    if !id.is_of_service() || of_submits.contains(&id) || !is_long(path) {
+    // The story of a submit needs Raft's messages.
+    if !id.is_of_service() || id.group() == CauseGroup::Submits || !is_long(path) {
         return None;
     }
     read_needed(path, END_BYTES).filter(|trace| !is_raft_stuck(trace))

@@ -10,7 +10,7 @@ use crate::report::failed_step;
 use crate::report::finding::{self, is_change, is_look_at};
 use crate::run::unit_tests::FailedStep;
 use crate::text::{is_backtrace_line, printable_up_to};
-use course::{CauseId, CauseKind, NoteId, RaceSearch, Run, Statement};
+use course::{CauseGroup, CauseId, CauseKind, NoteId, RaceSearch, Run, Statement};
 use explain::{Finding, Kind};
 use viewer::diagnosis::Moment;
 
@@ -150,8 +150,8 @@ fn add_evidence(diagnosis: &mut Diagnosis, run: &Run, explanation: &Explanation)
 fn add_place_of_harm(diagnosis: &mut Diagnosis, run: &Run) {
     let cause = run.failure_cause();
     let Some(failed_at) = &run.failed_at else { return };
-    let on_shards = CauseId::NextConfiguration..=CauseId::ShardDeletedLast;
-    let is_on_shards = CauseId::from_id(&cause.id).is_some_and(|id| on_shards.contains(&id));
+    let is_on_shards =
+        CauseId::from_id(&cause.id).map(CauseId::group) == Some(CauseGroup::ShardFacts);
     let is_in_server = failed_at.thread.contains('/');
     let text = match cause.kind {
         CauseKind::Panic if cause.place == failed_at.your_line => {

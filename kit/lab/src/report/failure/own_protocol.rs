@@ -3,14 +3,14 @@
 
 use crate::language::say;
 use crate::report::diagnosis::{Diagnosis, Label};
-use course::{Cause, CauseId};
+use course::{Cause, CauseGroup, CauseId};
 use explain::Language;
 
 /// Whether the failure is a violation of an invariant on messages. A fact that does not fit its
 /// message is wrong in any protocol.
 pub fn may_explain(cause: &Cause) -> bool {
-    let on_messages = CauseId::OneVotePerTerm..=CauseId::SnapshotMovesForward;
-    CauseId::from_id(&cause.id).is_some_and(|id| on_messages.contains(&id))
+    let id = CauseId::from_id(&cause.id).filter(|id| *id != CauseId::FactsFitMessage);
+    id.is_some_and(|id| id.group() == CauseGroup::Messages)
 }
 
 pub(super) fn note(cause: &Cause) -> Option<String> {
