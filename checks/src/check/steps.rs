@@ -93,7 +93,7 @@ pub const STEPS: &[Step] = &[
     check_all("layouts", Grading, 460, layouts::check_both_layouts),
     check_all("edition-grading", Grading, 20, editions::check_grading),
     gate("keep", Copied, 140, failure_path::follow_in_clone),
-    check_all("stored-runs", Copied, 80, compatibility::replay_stored_runs),
+    gate("stored-runs", Copied, 80, compatibility::replay_stored_runs),
     gate("oldest-rust", Oldest, 230, platforms::test_with_oldest_rust),
     gate("api", Oldest, 70, compatibility::check_api),
     check_all("quiet", Oldest, 1100, quiet::check_new_workspaces),
