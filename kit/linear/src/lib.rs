@@ -67,6 +67,7 @@ mod excerpt;
 mod explain;
 #[cfg(feature = "files")]
 pub mod format;
+mod frugal;
 mod index_set;
 pub mod kv;
 mod limits;

@@ -95,7 +95,7 @@ impl<'a, M: Model> Partition for ModelHistory<'a, M> {
             (&timed.operation, times.is_pending())
         });
         let states = vec![self.model.initial()];
-        ModelState { model: self.model, operations: operations.collect(), states }
+        ModelState { model: self.model, operations: operations.collect(), states, placed: None }
     }
 
     fn key(&self) -> &str {
@@ -146,14 +146,29 @@ pub(crate) struct ModelState<'a, M: Model> {
     /// The initial state and the state after each placed operation. The last one is the current
     /// state.
     states: Vec<M::State>,
+    /// The placed operations. Only a frugal search needs them.
+    placed: Option<Vec<usize>>,
 }
 
 impl<M: Model> ModelState<'_, M> {
     fn next_state(&self, operation: usize) -> Option<M::State> {
+        self.apply(self.value(), operation)
+    }
+
+    fn apply(&self, state: &M::State, operation: usize) -> Option<M::State> {
         match self.operations[operation] {
-            (operation, true) => self.model.apply_pending(self.value(), operation),
-            (operation, false) => self.model.apply(self.value(), operation),
+            (operation, true) => self.model.apply_pending(state, operation),
+            (operation, false) => self.model.apply(state, operation),
         }
+    }
+
+    /// Whether the last placed operation is pending, and `operation` would lead to the state `next`
+    /// without it too. Always `false` unless the search is frugal.
+    fn wastes_pending(&self, operation: usize, next: &M::State) -> bool {
+        let Some([.., last]) = self.placed.as_deref() else { return false };
+        let (_, is_pending) = self.operations[*last];
+        let before_last = &self.states[self.states.len() - 2];
+        is_pending && self.apply(before_last, operation).as_ref() == Some(next)
     }
 }
 
@@ -170,6 +185,23 @@ impl<M: Model> SearchState for ModelState<'_, M> {
 
     fn begin(&mut self, _: &[Interval]) {}
 
+    fn become_frugal(&mut self) -> Option<Vec<Vec<usize>>> {
+        self.placed = Some(Vec::new());
+        let mut twins: BTreeMap<_, Vec<usize>> = BTreeMap::new();
+        for (number, &(operation, is_pending)) in self.operations.iter().enumerate() {
+            if !is_pending || self.is_droppable(number) {
+                continue;
+            }
+            let change = match self.model.effect(operation, false) {
+                Effect::Write(to) => (None, to),
+                Effect::Change { from, to } => (Some(from), to),
+                Effect::Read(_) | Effect::Other => continue,
+            };
+            twins.entry(change).or_default().push(number);
+        }
+        Some(twins.into_values().collect())
+    }
+
     fn is_droppable(&self, operation: usize) -> bool {
         let (operation, is_pending) = self.operations[operation];
         self.model.is_read_only(operation, !is_pending)
@@ -179,17 +211,25 @@ impl<M: Model> SearchState for ModelState<'_, M> {
         match self.next_state(operation) {
             None => Placement::No,
             Some(_) if self.is_droppable(operation) => Placement::Greedily,
+            Some(next) if self.wastes_pending(operation, &next) => Placement::No,
             Some(_) => Placement::Yes,
         }
     }
 
     fn place(&mut self, operation: usize) -> bool {
-        let next = self.next_state(operation);
-        next.map(|state| self.states.push(state)).is_some()
+        let Some(next) = self.next_state(operation) else { return false };
+        self.states.push(next);
+        if let Some(placed) = &mut self.placed {
+            placed.push(operation);
+        }
+        true
     }
 
     fn undo(&mut self, _: usize) {
         self.states.pop();
+        if let Some(placed) = &mut self.placed {
+            placed.pop();
+        }
     }
 
     fn value(&self) -> &M::State {

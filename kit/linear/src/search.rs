@@ -10,6 +10,7 @@
 //!
 //! A search can be stopped after any step and resumed.
 
+use crate::frugal::Frugal;
 use crate::memo::{DeadEndHashes, fingerprint, zobrist_key};
 use crate::search_state::{Placement, SearchState};
 use crate::timeline::{Interval, Timeline};
@@ -36,6 +37,8 @@ pub(crate) struct Search<S: SearchState> {
     hashed_dead_ends: DeadEndHashes,
     /// Dead ends in full: one bit per operation, and the value.
     exact_dead_ends: BTreeSet<(Vec<u64>, S::Value)>,
+    /// Present in a frugal search, which keeps its dead ends there.
+    frugal: Option<Frugal<S::Value>>,
     /// Candidates are tried in the order of their returns. This is the rank of the last one tried
     /// here, or 0 if none has been tried.
     last_tried_rank: u32,
@@ -70,15 +73,27 @@ impl<S: SearchState> Search<S> {
             is_exact,
             hashed_dead_ends: DeadEndHashes::default(),
             exact_dead_ends: BTreeSet::new(),
+            frugal: None,
             last_tried_rank: 0,
             longest_order: Vec::new(),
             steps: 0,
         }
     }
 
+    /// Makes a new search frugal, if its state allows that. It then finds an order whenever there
+    /// is one, but its longest order may be shorter.
+    pub fn frugal(mut self) -> Search<S> {
+        let twins = self.state.become_frugal();
+        self.frugal = twins.map(|twins| Frugal::new(twins, &mut self.timeline));
+        self
+    }
+
     /// Returns the number of remembered dead ends.
     pub fn dead_end_count(&self) -> usize {
-        self.hashed_dead_ends.len() + self.exact_dead_ends.len()
+        match &self.frugal {
+            Some(frugal) => frugal.dead_end_count(),
+            None => self.hashed_dead_ends.len() + self.exact_dead_ends.len(),
+        }
     }
 
     /// Searches until there is a result, or until the total number of steps reaches `until`.
@@ -155,6 +170,9 @@ impl<S: SearchState> Search<S> {
         let is_placed = self.state.place(next.operation);
         if is_placed {
             self.timeline.remove(next.operation);
+            if let Some(frugal) = &mut self.frugal {
+                frugal.place(next.operation, &mut self.timeline);
+            }
             self.placed_hash ^= zobrist_key(next.operation as u64);
             self.path.push(next);
             self.last_tried_rank = 0;
@@ -168,6 +186,9 @@ impl<S: SearchState> Search<S> {
         while let Some(Move { operation, is_greedy }) = self.path.pop() {
             self.state.undo(operation);
             self.timeline.put_back(operation);
+            if let Some(frugal) = &mut self.frugal {
+                frugal.undo(operation, &mut self.timeline);
+            }
             self.placed_hash ^= zobrist_key(operation as u64);
             if !is_greedy {
                 self.last_tried_rank = self.timeline.deadline_rank(operation);
@@ -185,6 +206,9 @@ impl<S: SearchState> Search<S> {
     }
 
     fn is_known_dead_end(&self) -> bool {
+        if let Some(frugal) = &self.frugal {
+            return frugal.is_known_dead_end(self.state.value());
+        }
         match self.is_exact {
             true => {
                 !self.exact_dead_ends.is_empty() && self.exact_dead_ends.contains(&self.exact_key())
@@ -200,7 +224,9 @@ impl<S: SearchState> Search<S> {
         if self.dead_end_count() >= memory || self.path.is_empty() {
             return;
         }
-        if self.is_exact {
+        if let Some(frugal) = &mut self.frugal {
+            frugal.remember_dead_end(self.state.value());
+        } else if self.is_exact {
             self.exact_dead_ends.insert(self.exact_key());
         } else {
             self.hashed_dead_ends.insert(self.dead_end_hash());

@@ -32,6 +32,12 @@ pub(crate) trait SearchState {
     /// below.
     fn begin(&mut self, times: &[Interval]);
 
+    /// Prepares for a frugal search ([`crate::frugal`]), and returns the groups of pending
+    /// operations that have the same effect. Returns `None` if the state has rules of its own.
+    fn become_frugal(&mut self) -> Option<Vec<Vec<usize>>> {
+        None
+    }
+
     /// Whether a pending operation can be omitted: if there is an order, there is one in which the
     /// operation never takes effect.
     fn is_droppable(&self, operation: usize) -> bool;

@@ -27,8 +27,23 @@ pub(crate) struct Witness {
     pub is_confirmed: bool,
 }
 
+impl Witness {
+    fn is_small(&self) -> bool {
+        self.operations.len() <= SMALL_WITNESS
+    }
+
+    /// Returns the better of two witnesses, or this one if they are equally good.
+    fn or_better(self, other: Witness) -> Witness {
+        std::cmp::min_by_key(self, other, |it| (!it.is_confirmed, it.operations.len()))
+    }
+}
+
 /// A number of operations that a person can look through.
 const SMALL_WITNESS: usize = 12;
+
+/// The steps of the first attempt on the whole history. They suffice for about a hundred trials
+/// that rarely go back.
+const FIRST_STEPS_PER_OPERATION: u64 = 256;
 
 /// The step limit of a trial, so that no trial uses up the steps of the others. Most trials that
 /// find an order find it immediately. Without pruning the rest would take forever.
@@ -44,14 +59,27 @@ const DEAD_ENDS_PER_TRIAL: usize = 1 << 14;
 pub(crate) fn shrink<P: Partition>(partition: &P, stuck: usize, limits: &Limits<'_>) -> Witness {
     let half = limits.report_steps / 2;
     let may_decide = limits.may_skip_search();
-    let trial = |until| Shrinker { partition, stuck, until, steps_left: half, may_decide };
-    let whole = trial(NEVER).shrink();
+    let shrinker = |until, steps_left| Shrinker { partition, stuck, until, steps_left, may_decide };
     let returned = partition.times(stuck).returned;
-    if whole.operations.len() <= SMALL_WITNESS || returned == NEVER {
+    // Without pruning, the writes after the stuck operation make trials expensive and witnesses
+    // large. So the whole history gets all its steps only if the cut one has no small witness.
+    let first_steps = match P::CAN_PRUNE || returned == NEVER {
+        true => half,
+        false => half.min(FIRST_STEPS_PER_OPERATION * partition.len() as u64),
+    };
+    let mut first = shrinker(NEVER, first_steps);
+    let mut whole = first.shrink();
+    let was_interrupted = first.steps_left == 0 && first_steps < half;
+    if returned == NEVER || whole.is_small() && !was_interrupted {
         return whole;
     }
-    let cut = trial(returned).shrink();
-    if cut.operations.len() < whole.operations.len() { cut } else { whole }
+    let mut second = shrinker(returned, half);
+    let cut = second.shrink();
+    if was_interrupted && !(cut.is_confirmed && cut.is_small()) {
+        let steps_left = half - first_steps + second.steps_left;
+        whole = whole.or_better(shrinker(NEVER, steps_left.min(half)).shrink());
+    }
+    whole.or_better(cut)
 }
 
 struct Shrinker<'a, P> {
@@ -63,7 +91,7 @@ struct Shrinker<'a, P> {
 }
 
 impl<P: Partition> Shrinker<'_, P> {
-    fn shrink(mut self) -> Witness {
+    fn shrink(&mut self) -> Witness {
         let mut kept = self.window_around_stuck();
         kept.sort_by_key(|&operation| (self.partition.times(operation).call, operation));
         if !self.is_illegal(&kept) {
@@ -143,7 +171,7 @@ impl<P: Partition> Shrinker<'_, P> {
         let is_illegal = match decided {
             Some(decision) => decision == Decision::NoOrder,
             None => {
-                let mut search = question.search(true);
+                let mut search = question.search(true).frugal();
                 let progress = search.run(self.steps_left.min(steps), DEAD_ENDS_PER_TRIAL);
                 took = took.max(search.steps);
                 progress == SearchStatus::Exhausted
