@@ -82,6 +82,21 @@ fn histories_of_earlier_releases_keep_their_verdicts() {
 }
 
 #[test]
+fn a_verdict_alone_is_one_line() {
+    let directory = directory("verdict-only");
+    let versioned = r#"{"history":"versioned","version":1}
+{"client":1,"call":0,"return":5,"op":"get","key":"k","value":"x","version":1}
+"#;
+    fs::write(directory.join("versioned"), versioned).unwrap();
+    for file in ["bad", "versioned"] {
+        let (code, printed, _) = run(&directory, &format!("--verdict-only {file}"));
+        assert!(printed.starts_with("illegal "), "{printed}");
+        assert_eq!((code, printed.lines().count()), (Some(1), 1), "{printed}");
+    }
+    assert_eq!(run(&directory, "--verdict-only --view view.json bad").0, Some(64));
+}
+
+#[test]
 fn a_file_that_cannot_be_read_is_named_and_the_others_are_judged() {
     let directory = directory("unreadable");
     fs::create_dir(directory.join("nothing")).unwrap();

@@ -27,6 +27,8 @@ pub struct Arguments {
     pub nil_is_empty: bool,
     /// Whether the fields that get a warning are meant as they are.
     pub accepts_warnings: bool,
+    /// Whether to leave out the explanation of an illegal history.
+    pub is_verdict_only: bool,
     /// Print the history in this format instead of checking it.
     pub output_format: Option<Format>,
     /// Write the history to this file, in the format of the viewer.
@@ -73,6 +75,7 @@ pub fn parse() -> Result<Arguments, lexopt::Error> {
             Value(file) => arguments.files.push(PathBuf::from(file)),
             Short('h') | Long("help") => print_and_exit(HELP),
             Long("accept-warnings") => arguments.accepts_warnings = true,
+            Long("verdict-only") => arguments.is_verdict_only = true,
             Short('V') | Long("version") => {
                 let version = env!("CARGO_PKG_VERSION").rsplit_once('.').unwrap_or_default().0;
                 print_and_exit(&format!("linear {version}\n"))
@@ -91,6 +94,9 @@ pub fn parse() -> Result<Arguments, lexopt::Error> {
         0 => "no file given: make linear FILE=path, or cargo lab linear FILE...",
         _ if format.is_some() && arguments.initial.is_some() => {
             "--as cannot print an initial value: omit --initial"
+        }
+        _ if arguments.is_verdict_only && arguments.view_file.is_some() => {
+            "--view needs the explanation: omit --verdict-only"
         }
         2.. if format.is_some() => "--as prints one history: give only one file",
         2.. if arguments.view_file.is_some() => "--view writes one history: give only one file",

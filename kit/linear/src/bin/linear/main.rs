@@ -13,7 +13,7 @@ mod versioned;
 use arguments::Arguments;
 use folder::{files_at, may_be_non_history};
 use linear::format::{self, Format};
-use linear::{Checked, Limits, Verdict};
+use linear::{Checked, Limits, Verdict, Violation};
 use progress::with_progress_notices;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read, Write};
@@ -190,14 +190,19 @@ fn check(file: &Path, read: &format::File, is_suspect: bool, arguments: &Argumen
     let is_time_up = || arguments.time_limit.is_some_and(|limit| began.elapsed() >= limit);
     let default = Limits::default();
     let steps = arguments.step_limit.unwrap_or(default.steps);
-    let limits = Limits { steps, is_time_up: Some(&is_time_up), ..default };
+    let report_steps = if arguments.is_verdict_only { 0 } else { default.report_steps };
+    let limits = Limits { steps, report_steps, is_time_up: Some(&is_time_up), ..default };
     let mut checked = read.check(&limits);
     let mut why_unknown = OVER_LIMITS;
     if is_suspect && matches!(checked.verdict, Verdict::Ok) {
         checked.verdict = Verdict::Unknown;
         why_unknown = SUSPECT_FIELD;
     }
-    if !print(&verdict_lines(file, read, &checked, began.elapsed(), why_unknown)) {
+    let mut text = verdict_lines(file, read, &checked, began.elapsed(), why_unknown);
+    if let Some(violation) = checked.verdict.violation().filter(|_| !arguments.is_verdict_only) {
+        text += &explanation(read, violation);
+    }
+    if !print(&text) {
         return ExitStatus::CannotWrite;
     }
     if let Some(view) = &arguments.view_file
@@ -212,7 +217,7 @@ fn check(file: &Path, read: &format::File, is_suspect: bool, arguments: &Argumen
     }
 }
 
-/// Returns a line about the file, and the report if its history is not linearizable.
+/// Returns a line about the file, and notes on what its verdict rests on.
 fn verdict_lines(
     file: &Path,
     read: &format::File,
@@ -244,15 +249,15 @@ fn verdict_lines(
     }
     match verdict {
         Verdict::Ok => line + &indented(&pending_remark(read.pending())),
-        Verdict::Illegal(violation) => {
-            let report = violation.to_string();
-            let remarks = read.remarks(violation);
-            let lines = report.lines().map(str::to_owned);
-            let remarks = remarks.into_iter().map(|remark| format!("  {remark}"));
-            line + &lines.chain(remarks).map(|text| format!("  {text}\n")).collect::<String>()
-        }
+        Verdict::Illegal(_) => line,
         Verdict::Unknown => line + &indented(why_unknown),
     }
+}
+
+/// Returns the report of a violation, and the remarks on it.
+fn explanation(read: &format::File, violation: &Violation) -> String {
+    let remarks = read.remarks(violation).into_iter().map(|remark| format!("    {remark}\n"));
+    indented(&violation.to_string()) + &remarks.collect::<String>()
 }
 
 /// Says how much of an `ok` rests on operations whose results are unknown.

@@ -27,7 +27,7 @@ pub fn check_or_print(
     }
     let (text, exit) = match arguments.output_format {
         Some(_) => (versioned::to_json(&history), ExitStatus::Linearizable),
-        None => check(file, &history, is_suspect),
+        None => check(file, &history, is_suspect, arguments),
     };
     if !print(&text) {
         return ExitStatus::CannotWrite;
@@ -63,7 +63,12 @@ fn has_answer(operation: &Operation) -> bool {
 }
 
 /// Returns a line about the file, with the report if its history is not linearizable.
-fn check(file: &Path, history: &[Operation], is_suspect: bool) -> (String, ExitStatus) {
+fn check(
+    file: &Path,
+    history: &[Operation],
+    is_suspect: bool,
+    arguments: &Arguments,
+) -> (String, ExitStatus) {
     let began = Instant::now();
     let result = versioned::check(history);
     let milliseconds = began.elapsed().as_secs_f64() * 1e3;
@@ -71,6 +76,7 @@ fn check(file: &Path, history: &[Operation], is_suspect: bool) -> (String, ExitS
     let (verdict, report, exit) = match result {
         Ok(()) if is_suspect => ("unknown", SUSPECT_FIELD.into(), ExitStatus::Undecided),
         Ok(()) => ("ok", pending_remark(pending), ExitStatus::Linearizable),
+        Err(_) if arguments.is_verdict_only => ("illegal", String::new(), ExitStatus::Illegal),
         Err(violation) => ("illegal", violation.report(history), ExitStatus::Illegal),
     };
     let mut text = format!(
