@@ -5,6 +5,7 @@ package main
 
 import (
 	"fmt"
+	"hash/maphash"
 	"log"
 	"os"
 	"strconv"
@@ -17,6 +18,8 @@ import (
 const limit = 20 * time.Second
 
 type action struct{ kind, key, value string }
+
+var seed = maphash.MakeSeed()
 
 var model = porcupine.Model{
 	Partition: func(history []porcupine.Operation) [][]porcupine.Operation {
@@ -32,6 +35,8 @@ var model = porcupine.Model{
 		return parts
 	},
 	Init: func() interface{} { return "" },
+	// Without a hash, Porcupine compares a state with all others that the same operations led to.
+	Hash: func(state interface{}) uint64 { return maphash.String(seed, state.(string)) },
 	Step: func(state, input, _ interface{}) (bool, interface{}) {
 		switch did := input.(action); did.kind {
 		case "get":
