@@ -6,6 +6,8 @@
 //! If `HISTORIES` names a folder with a `verdicts.tsv` (file, tab, true or false), every file it
 //! lists is checked as well. If a verdict differs, the benchmark ends with an error.
 
+mod etcd;
+
 use crate::table::{nanoseconds, row};
 use linear::Limits;
 use linear::format::{self, FailedCas};
@@ -44,6 +46,7 @@ pub fn measure() {
             );
         }
     }
+    etcd::measure();
 }
 
 /// A program that checks the same histories with Porcupine.
