@@ -194,8 +194,14 @@ impl Simulation {
         let schedule =
             Schedule { backend, policy, lateness, expected_points, ..Schedule::default() };
         let stack = self.stack_size.unwrap_or(stack);
-        let rules =
-            WorldRules { max_steps: Some(steps), stack_bytes: stack, watchdog, leftovers, purpose };
+        let rules = WorldRules {
+            max_steps: Some(steps),
+            stack_bytes: stack,
+            watchdog,
+            leftovers,
+            purpose,
+            policy: None,
+        };
         World::simulated(Options { name, seed, time_limit }, schedule, rules)
     }
 }

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::io::Write;
 
+use super::any_policy::AnyPolicy;
 use super::script::Replay;
 
 /// What carries the simulated threads.
@@ -106,12 +107,7 @@ fn name_of<T: PartialEq>(names: &[(&'static str, T)], value: &T) -> &'static str
 /// Prints the policy as a setting: `PREEMPT=0.3`.
 impl fmt::Display for Policy {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Policy::Random { preemption } => write!(f, "PREEMPT={preemption}"),
-            Policy::Pct { depth } => write!(f, "PCT={depth}"),
-            Policy::Pos => f.write_str("POS=1"),
-            Policy::Surw { one_in } => write!(f, "SURW={one_in}"),
-        }
+        AnyPolicy::of(*self).fmt(f)
     }
 }
 
@@ -160,16 +156,8 @@ impl Schedule {
     /// Changes a setting, such as `LATE` to `relock`. Returns `None` if the name or the value is
     /// invalid.
     pub fn set(&mut self, name: &str, value: &str) -> Option<()> {
-        let number = || value.parse().ok().filter(|number| *number > 0);
         match (name, value) {
             ("BACKEND", _) => self.backend = value_named(&BACKEND_NAMES, value)?,
-            ("PREEMPT", _) => {
-                let preemption = value.parse().ok().filter(|it| (0.0..=1.0).contains(it))?;
-                self.policy = Some(Policy::Random { preemption });
-            }
-            ("PCT", _) => self.policy = Some(Policy::Pct { depth: number()? }),
-            ("POS", "1") => self.policy = Some(Policy::Pos),
-            ("SURW", _) => self.policy = Some(Policy::Surw { one_in: number()? }),
             ("LATE", _) => {
                 self.lateness.get_or_insert_default().kind =
                     Some(value_named(&LATE_KIND_NAMES, value)?);
@@ -177,7 +165,7 @@ impl Schedule {
             ("REORDER", _) => self.reorder = value_named(&REORDER_NAMES, value)?,
             ("NETWORK", "reliable") => self.reliable_network = true,
             ("CLOCK", "steady") => self.steady_clock = true,
-            _ => return None,
+            _ => self.policy = Some(AnyPolicy::from_setting(name, value)?.to_public()?),
         }
         Some(())
     }

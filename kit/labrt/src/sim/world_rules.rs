@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use super::any_policy::AnyPolicy;
 use crate::limits::STACK_BYTES;
 
 /// What a world allows its threads, and how it ends them.
@@ -17,6 +18,8 @@ pub(crate) struct WorldRules {
     pub(crate) leftovers: LeftoverThreads,
     /// Set if the world is a run of the deprecated `labrt::simulate`.
     pub(crate) purpose: Option<RunPurpose>,
+    /// Takes precedence over the policy of the schedule.
+    pub(crate) policy: Option<AnyPolicy>,
 }
 
 /// Why `labrt::simulate` runs a seed.
@@ -49,6 +52,7 @@ impl WorldRules {
         watchdog: None,
         leftovers: LeftoverThreads::Unwind,
         purpose: None,
+        policy: None,
     };
 
     /// Does a `OnceLock` start without a value in this world?
