@@ -144,7 +144,8 @@ fn check_fraction(name: &str, share: f64) {
     assert!((0.0..=1.0).contains(&share), "{name} is {share}: it must be from 0 to 1");
 }
 
-/// The network's modes when a call is made.
+/// The network's modes when a call is made. Programs write [`Faults`] and [`LinkFaults`] as struct
+/// literals, so those never get another field. A new fault gets its field here.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Modes {
     pub(crate) reliable: bool,

@@ -1,7 +1,7 @@
 //! A failed check with the id of its cause.
 
 use course::{Cause, CauseId, CauseKind, legacy};
-use rules::Violation;
+use rules::{BrokenInvariant, Violation};
 use std::fmt;
 use std::time::Duration;
 
@@ -48,6 +48,15 @@ impl CheckFailure {
             claim => (claim.to_owned(), format!("{claim}: {text}")),
         };
         CheckFailure::with_cause(Cause::new(CauseKind::Check, id, headline), message)
+    }
+
+    /// The failure of a run that has broken an invariant. A busy machine does not excuse it.
+    pub(crate) fn of_invariant(broken: BrokenInvariant) -> CheckFailure {
+        crate::proved_wrong();
+        let cause = Cause::new(CauseKind::Check, broken.invariant, broken.invariant.claim());
+        let mut failure = CheckFailure::with_cause(cause, broken.to_string());
+        failure.0.names_a_rule = true;
+        failure.with_evidence(broken.evidence).at_index(broken.index)
     }
 
     fn with_cause(cause: Cause, message: String) -> CheckFailure {
@@ -114,9 +123,9 @@ impl CheckFailure {
 
     /// Adds an earlier violation that did not fail the test, but may be the reason.
     #[must_use]
-    pub(crate) fn with_suspect(mut self, suspect: Violation) -> CheckFailure {
+    pub(crate) fn with_suspect(mut self, suspect: BrokenInvariant) -> CheckFailure {
         self.0.message += &format!("; before that, {}", suspect.what);
-        self.0.cause.suspects.extend(suspect.rule.map(|rule| rule.id().as_str().to_owned()));
+        self.0.cause.suspects.push(suspect.invariant.as_str().to_owned());
         self.with_evidence(suspect.evidence)
     }
 

@@ -9,20 +9,21 @@
 //! Each message is judged on its own, so the order of events does not matter. The other rules rely
 //! on this rule.
 
+use crate::broken::BrokenInvariant;
 use crate::liveness::Actor;
-use crate::rule::{Rule, Violation};
+use course::CauseId;
 use trace::{Call, EventKind, Fact};
 
 /// The largest valid term or index.
 const MAX_TERM_OR_INDEX: u64 = u64::MAX / 2;
 
-pub(crate) fn see(what: &EventKind, now: Actor) -> Option<Violation> {
+pub(crate) fn see(what: &EventKind, now: Actor) -> Option<BrokenInvariant> {
     let problem = match what {
         EventKind::Sent { call } => request_problem(call, call.fact.as_ref()?, now),
         EventKind::Answered { call, fact: Some(fact), .. } => reply_problem(call, fact, now),
         _ => None,
     }?;
-    Some(Violation::of(Rule::Facts, problem, []))
+    Some(BrokenInvariant::of(CauseId::FactsFitMessage, problem, []))
 }
 
 fn request_problem(call: &Call, fact: &Fact, Actor { by, at, .. }: Actor) -> Option<String> {

@@ -6,7 +6,7 @@
 //! full names. Messages between groups are not part of Raft, and no Raft rule sees them. The rules
 //! on shards see all groups together.
 
-use crate::{Options, Rules, ShardRules, Situations, Violation};
+use crate::{BrokenInvariant, Options, Rules, ShardRules, Situations};
 use course::Reached;
 use course::{CauseId, sorted};
 use std::borrow::Cow;
@@ -50,12 +50,12 @@ impl Groups {
     }
 
     /// Handles the next event of the stream. Returns a violation if the event breaks a rule.
-    pub fn see(&mut self, event: &Event) -> Option<Violation> {
+    pub fn see(&mut self, event: &Event) -> Option<BrokenInvariant> {
         self.see_with(event, false)
     }
 
     /// See [`Rules::see_with`].
-    pub fn see_with(&mut self, event: &Event, denies: bool) -> Option<Violation> {
+    pub fn see_with(&mut self, event: &Event, denies: bool) -> Option<BrokenInvariant> {
         if let [only] = &mut self.groups[..] {
             return only.see(event, denies);
         }
@@ -106,7 +106,7 @@ impl Groups {
     }
 
     /// Returns the likely cause if the test fails ([`ShardRules::suspicion`]).
-    pub fn suspicion(&self) -> Option<&Violation> {
+    pub fn suspicion(&self) -> Option<&BrokenInvariant> {
         self.shards.as_ref()?.suspicion()
     }
 
@@ -130,7 +130,7 @@ impl GroupRules {
         }
     }
 
-    fn see(&mut self, event: &Event, denies: bool) -> Option<Violation> {
+    fn see(&mut self, event: &Event, denies: bool) -> Option<BrokenInvariant> {
         let Event { number, at, ref what, .. } = *event;
         let event = match self.numbers.start {
             0 => Cow::Borrowed(event),

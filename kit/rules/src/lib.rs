@@ -36,6 +36,7 @@
 
 #![forbid(unsafe_code)]
 
+mod broken;
 mod earlier;
 mod facts;
 mod groups;
@@ -53,6 +54,7 @@ mod terms;
 mod testing;
 mod votes;
 
+pub use broken::BrokenInvariant;
 pub use groups::Groups;
 pub use liveness::Options;
 pub use needless::NeedlessElections;
@@ -60,6 +62,7 @@ pub use rule::{Rule, Violation};
 pub use shards::ShardRules;
 pub use situations::Situations;
 
+use course::CauseId;
 use liveness::Liveness;
 use logs::{Claims, LogRules};
 use missing_facts::MissingFacts;
@@ -100,13 +103,13 @@ impl Rules {
     ///
     /// Some rules need every entry, commit index, snapshot and vote that passes between servers.
     /// They stop as soon as a message between servers has no fact.
-    pub fn see(&mut self, event: &Event) -> Option<Violation> {
+    pub fn see(&mut self, event: &Event) -> Option<BrokenInvariant> {
         self.see_with(event, false)
     }
 
     /// Like [`see`](Rules::see). `denies` says whether the event is a reply that denies the
     /// previous entry of its request.
-    pub fn see_with(&mut self, event: &Event, denies: bool) -> Option<Violation> {
+    pub fn see_with(&mut self, event: &Event, denies: bool) -> Option<BrokenInvariant> {
         self.missing_facts.see(event);
         if self.is_broken {
             return None;
@@ -124,12 +127,24 @@ impl Rules {
             .or_else(|| self.terms.see(what, now))
             .or_else(|| self.saved.see(what, now))
             .or_else(|| self.logs.see(what, now, claims))
-            .filter(|it| {
-                self.missing_facts.is_complete() || !it.rule.is_some_and(Rule::needs_all_facts)
-            })?;
+            .filter(|it| self.missing_facts.is_complete() || !needs_all_facts(it.invariant))?;
         self.is_broken = true;
         Some(violation.with_event(event))
     }
+}
+
+/// Whether an invariant is sound only if every entry, commit index, snapshot and vote that passed
+/// between servers is known. This is the safe assumption, so it holds for a new invariant too.
+fn needs_all_facts(invariant: CauseId) -> bool {
+    !matches!(
+        invariant,
+        CauseId::OneVotePerTerm
+            | CauseId::StaleRequestsRefused
+            | CauseId::TermsInMessages
+            | CauseId::LeaderLogGrows
+            | CauseId::LogMatching
+            | CauseId::FactsFitMessage
+    )
 }
 
 #[cfg(test)]

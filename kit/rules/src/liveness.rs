@@ -1,7 +1,8 @@
 //! Tracks which incarnation of each server is up, and when the server last crashed. All rules need
 //! this.
 
-use crate::rule::{EventStamp, Rule, Violation};
+use crate::broken::{BrokenInvariant, EventStamp};
+use course::CauseId;
 use trace::{Event, EventKind, Incarnation};
 
 /// What the rules must know about the tested cluster.
@@ -80,10 +81,10 @@ impl Actor {
     pub(crate) fn contradiction(
         self,
         earlier: EventStamp,
-        rule: Rule,
+        invariant: CauseId,
         what: String,
         (thing, why): (&str, &str),
-    ) -> Violation {
+    ) -> BrokenInvariant {
         let crash = self.crashed.filter(|at| *at >= earlier);
         let why = match crash {
             Some(at) => {
@@ -91,7 +92,7 @@ impl Actor {
             }
             None => why.to_owned(),
         };
-        Violation::of(rule, what + &why, [earlier].into_iter().chain(crash))
+        BrokenInvariant::of(invariant, what + &why, [earlier].into_iter().chain(crash))
     }
 }
 

@@ -20,8 +20,8 @@ mod up_to_date;
 
 pub(crate) use configurations::{Members, members_suffix, names};
 
+use crate::broken::BrokenInvariant;
 use crate::liveness::{Actor, Options, quorum};
-use crate::rule::Violation;
 use ack_matches_log::ReceivedRanges;
 use acknowledged::{AckHistory, AckedEntry, Handler};
 use commit_knowledge::CommitKnowledge;
@@ -118,7 +118,7 @@ impl LogRules {
         what: &EventKind,
         now: Actor,
         claims: Claims,
-    ) -> Option<Violation> {
+    ) -> Option<BrokenInvariant> {
         if self.is_disabled {
             return None;
         }
@@ -170,7 +170,7 @@ impl LogRules {
         None
     }
 
-    fn on_sent(&mut self, fact: &Fact, now: Actor) -> Option<Violation> {
+    fn on_sent(&mut self, fact: &Fact, now: Actor) -> Option<BrokenInvariant> {
         let server = &mut self.servers[now.by.server];
         if let Fact::AppendEntries { term, .. } | Fact::InstallSnapshot { term, .. } = *fact {
             let by = now.by.server;
@@ -225,7 +225,7 @@ impl LogRules {
         reply: Option<&Fact>,
         denies: bool,
         now: Actor,
-    ) -> Option<Violation> {
+    ) -> Option<BrokenInvariant> {
         let server = &mut self.servers[now.by.server];
         match (handler.call.fact.as_ref()?, reply) {
             (Fact::RequestVote { .. }, Some(Fact::Vote { granted: true, .. })) => {
@@ -344,7 +344,7 @@ impl ServerLogState {
     }
 
     /// `is_known` says whether the server may know the entry to be committed, whatever its role.
-    fn on_applied(&mut self, index: u64, is_known: bool, now: Actor) -> Option<Violation> {
+    fn on_applied(&mut self, index: u64, is_known: bool, now: Actor) -> Option<BrokenInvariant> {
         self.snapshots.on_applied(index, now.at);
         let (leads, heard) = (self.leader_commits.term(now.by), self.follower_commits.term);
         // A leader's log contains everything that it knew to be committed in earlier terms (5.4.3).
@@ -360,7 +360,7 @@ impl ServerLogState {
     }
 
     /// Called when a current or former leader shows that it has committed an entry.
-    fn committed(&self, did: (&str, u64), now: Actor) -> Option<Violation> {
+    fn committed(&self, did: (&str, u64), now: Actor) -> Option<BrokenInvariant> {
         self.own_entries.committed(did, &self.leader_commits, &self.known, now)
     }
 }

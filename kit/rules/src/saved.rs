@@ -19,9 +19,10 @@
 //! and the answer was also recorded between them. Each incarnation is judged separately, because
 //! the last save of the previous one may be recorded late.
 
+use crate::broken::{BrokenInvariant, EventStamp};
 use crate::handlers::{Answer, Handlers};
 use crate::liveness::{Actor, Options};
-use crate::rule::{EventStamp, Rule, Violation};
+use course::CauseId;
 use trace::{Call, EventKind, Fact};
 
 /// What a violation asks about a vote, and about entries.
@@ -90,7 +91,7 @@ impl PersistenceRules {
         }
     }
 
-    pub(crate) fn see(&mut self, what: &EventKind, now: Actor) -> Option<Violation> {
+    pub(crate) fn see(&mut self, what: &EventKind, now: Actor) -> Option<BrokenInvariant> {
         let disk = &mut self.servers[now.by.server];
         match what {
             _ if !self.persistence => {}
@@ -150,11 +151,11 @@ impl Disk {
 
     /// Called when the server has said yes in the request's term. Returns a violation if it
     /// promised something without saving it.
-    fn on_answered(&mut self, answer: &Answer<'_, HandlerStart>) -> Option<Violation> {
+    fn on_answered(&mut self, answer: &Answer<'_, HandlerStart>) -> Option<BrokenInvariant> {
         let problem = self.check_term_saved(answer).or_else(|| self.check_promise_saved(answer));
         self.current = self.current.max(Some((answer.reply.term(), answer.start.moment)));
         let (what, since) = problem?;
-        Some(Violation::of(Rule::SavedFirst, what, [since]))
+        Some(BrokenInvariant::of(CauseId::SavedBeforeReply, what, [since]))
     }
 
     fn check_term_saved(&self, answer: &Answer<'_, HandlerStart>) -> Option<(String, EventStamp)> {

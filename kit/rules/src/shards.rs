@@ -19,8 +19,8 @@ mod moves;
 mod shard_report;
 mod writes;
 
+use crate::broken::BrokenInvariant;
 use crate::liveness::{Actor, Liveness};
-use crate::rule::Violation;
 use configurations::{Configurations, Report};
 use moves::{GAVE_UP, Moves};
 use shard_report::{Reporter, Shard, ShardReport};
@@ -52,7 +52,7 @@ impl ShardRules {
 
     /// Handles the next event of the stream. Returns the first violation, and ignores all later
     /// ones.
-    pub fn see(&mut self, event: &Event) -> Option<Violation> {
+    pub fn see(&mut self, event: &Event) -> Option<BrokenInvariant> {
         if self.is_broken {
             return None;
         }
@@ -76,7 +76,7 @@ impl ShardRules {
         Some(violation.with_event(event))
     }
 
-    fn on_report(&mut self, did: &ShardFact, now: Actor) -> Option<Violation> {
+    fn on_report(&mut self, did: &ShardFact, now: Actor) -> Option<BrokenInvariant> {
         self.has_reports = true;
         let ShardRules { servers, configurations, writes, moves, .. } = self;
         let current = ShardReport { now, gid: servers[now.by.server].gid?, servers };
@@ -113,7 +113,7 @@ impl ShardRules {
 
     /// Returns the likely cause if the test fails: something that would be a violation if the
     /// servers were certain to report everything they do.
-    pub fn suspicion(&self) -> Option<&Violation> {
+    pub fn suspicion(&self) -> Option<&BrokenInvariant> {
         let suspicions = [
             &self.moves.early_deletion,
             &self.writes.outdated,

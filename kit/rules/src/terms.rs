@@ -22,9 +22,10 @@
 //!   it grants or acknowledges. It need not save any other term that it shows, because nobody
 //!   relies on a refusal, or on a candidacy until the candidate leads.
 
+use crate::broken::{BrokenInvariant, EventStamp};
 use crate::handlers::{Answer, Handlers};
 use crate::liveness::{Actor, Options};
-use crate::rule::{EventStamp, Rule, Violation};
+use course::CauseId;
 use trace::{EventKind, Fact};
 
 /// Checks the terms of the servers.
@@ -78,7 +79,7 @@ impl TermRules {
         self.servers[server].shown.term
     }
 
-    pub(crate) fn see(&mut self, what: &EventKind, now: Actor) -> Option<Violation> {
+    pub(crate) fn see(&mut self, what: &EventKind, now: Actor) -> Option<BrokenInvariant> {
         let server = &mut self.servers[now.by.server];
         match what {
             EventKind::Started { .. } => {
@@ -102,7 +103,7 @@ impl TermRules {
 }
 
 impl ServerTerms {
-    fn on_sent(&mut self, fact: &Fact, now: Actor) -> Option<Violation> {
+    fn on_sent(&mut self, fact: &Fact, now: Actor) -> Option<BrokenInvariant> {
         let (Actor { by, at, .. }, term, earlier_promise) =
             (now, fact.term(), self.earlier_promise);
         self.shown.raise(term, at);
@@ -118,10 +119,10 @@ impl ServerTerms {
             earlier_promise.term,
             earlier_promise.at,
         );
-        Some(now.contradiction(earlier_promise.at, Rule::Terms, what, ("term", "")))
+        Some(now.contradiction(earlier_promise.at, CauseId::TermsInMessages, what, ("term", "")))
     }
 
-    fn on_answered(&mut self, answer: &Answer<'_, ObservedTerm>) -> Option<Violation> {
+    fn on_answered(&mut self, answer: &Answer<'_, ObservedTerm>) -> Option<BrokenInvariant> {
         let Answer { now, request, reply, start: before, .. } = *answer;
         let Actor { by, at, .. } = now;
         if !answer.says_yes() {
@@ -139,9 +140,11 @@ impl ServerTerms {
             return None;
         }
         let (rule, did, with) = match (is_stale, reply) {
-            (true, Fact::Vote { .. }) => (Rule::Stale, "granted", String::new()),
-            (true, _) => (Rule::Stale, "acknowledged", String::new()),
-            (false, _) => (Rule::Terms, "answered", format!(" with term {}", reply.term())),
+            (true, Fact::Vote { .. }) => (CauseId::StaleRequestsRefused, "granted", String::new()),
+            (true, _) => (CauseId::StaleRequestsRefused, "acknowledged", String::new()),
+            (false, _) => {
+                (CauseId::TermsInMessages, "answered", format!(" with term {}", reply.term()))
+            }
         };
         let what = format!(
             "{by} {did} {} of term {}{with} at {at}, but had already been in term {} at {}, before \

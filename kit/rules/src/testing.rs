@@ -1,7 +1,8 @@
 //! Checks the test cases of the rules. Each case is an event stream written as text, which either
 //! breaks a rule or is `legal`. The crate `trace-text` describes the format.
 
-use crate::{Options, Rule, Violation};
+use crate::{BrokenInvariant, Options};
+use course::CauseId;
 use std::fmt::Debug;
 use std::time::Duration;
 use trace::file::Header;
@@ -12,10 +13,10 @@ use trace::{Event, EventKind};
 pub(crate) fn check<R>(
     files: &[(&str, &str)],
     begin: impl Fn(&Header) -> R,
-    see: impl Fn(&mut R, &Event, bool) -> Option<Violation>,
+    see: impl Fn(&mut R, &Event, bool) -> Option<BrokenInvariant>,
     tells: impl Fn(&R, &str) -> Option<String>,
 ) {
-    type Watched<R> = (R, Option<Violation>);
+    type Watched<R> = (R, Option<BrokenInvariant>);
     let found = |(rules, broken): &Watched<R>, expected: &str| match broken {
         Some(broken) if expected.starts_with("evidence ") => {
             let events = broken.evidence.iter().map(|event| format!(" {event}"));
@@ -43,12 +44,12 @@ pub(crate) fn event(number: u64, what: EventKind) -> Event {
 /// Runs a random model with planted bugs. For each bug, `mistakes` contains the rule that it breaks
 /// and the number of runs. At least five of them must break that rule.
 pub(crate) fn assert_named<M: Copy + Debug>(
-    mistakes: &[(M, Rule, u64)],
-    run: impl Fn(u64, M) -> Option<Violation>,
+    mistakes: &[(M, CauseId, u64)],
+    run: impl Fn(u64, M) -> Option<BrokenInvariant>,
 ) {
     for &(mistake, rule, seeds) in mistakes {
         let broken = (1..=seeds).filter_map(|seed| run(seed, mistake));
-        let rules: Vec<Rule> = broken.filter_map(|violation| violation.rule).collect();
+        let rules: Vec<CauseId> = broken.map(|violation| violation.invariant).collect();
         let named = rules.iter().filter(|broken| **broken == rule).count();
         assert!(
             named >= 5,

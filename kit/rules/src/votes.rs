@@ -20,9 +20,10 @@
 //! away: it is sent in term 0, which has no election, or the same server is asked again in the same
 //! term, for its real vote. Then the failure message asks whether this is a PreVote.
 
+use crate::broken::{BrokenInvariant, EventStamp};
 use crate::liveness::{Actor, Options, quorum};
 use crate::logs::{LogRules, Members, members_suffix, names};
-use crate::rule::{EventStamp, Rule, Violation};
+use course::CauseId;
 use course::{SortedMap, SortedSet};
 use trace::{Call, EventKind, Fact};
 
@@ -77,7 +78,7 @@ impl VoteRules {
         what: &EventKind,
         now: Actor,
         logs: &LogRules,
-    ) -> Option<Violation> {
+    ) -> Option<BrokenInvariant> {
         let server = &mut self.servers[now.by.server];
         match what {
             EventKind::Started { .. } => {
@@ -120,7 +121,7 @@ impl VoteRules {
         None
     }
 
-    fn on_sent(&mut self, call: &Call, now: Actor, logs: &LogRules) -> Option<Violation> {
+    fn on_sent(&mut self, call: &Call, now: Actor, logs: &LogRules) -> Option<BrokenInvariant> {
         match *call.fact.as_ref()? {
             Fact::RequestVote { term, .. } => {
                 self.asked = true;
@@ -151,7 +152,7 @@ impl VoteRules {
     }
 
     /// Called when a server shows that it voted.
-    fn record_vote(&mut self, term: u64, vote: Vote, now: Actor) -> Option<Violation> {
+    fn record_vote(&mut self, term: u64, vote: Vote, now: Actor) -> Option<BrokenInvariant> {
         let Actor { by, at, .. } = now;
         let first = self.servers[by.server].voted.entry(term).or_insert(vote);
         if first.candidate == vote.candidate {
@@ -177,7 +178,7 @@ impl VoteRules {
             (false, false) => format!("for {}", name(vote.candidate)),
         };
         let what = format!("{by} {earlier} at {since} and {later} at {at}");
-        Some(now.contradiction(since, Rule::OneVote, what, ("vote", why)))
+        Some(now.contradiction(since, CauseId::OneVotePerTerm, what, ("vote", why)))
     }
 
     /// Called when a server shows that it leads a term.
@@ -187,7 +188,7 @@ impl VoteRules {
         sign: &str,
         now: Actor,
         logs: &LogRules,
-    ) -> Option<Violation> {
+    ) -> Option<BrokenInvariant> {
         let leader = now.by;
         if !self.servers[leader.server].led.insert(term) {
             return None;
@@ -220,6 +221,6 @@ impl VoteRules {
             members_suffix(members, self.options.servers),
             names(&votes),
         );
-        Some(Violation::of(Rule::Elected, what, []))
+        Some(BrokenInvariant::of(CauseId::ElectedByMajority, what, []))
     }
 }

@@ -24,6 +24,9 @@ pub struct Extras {
     /// Whether a reply says that its sender lacks the previous entry of the request.
     #[serde(skip_serializing_if = "Not::not")]
     pub denies: bool,
+    /// The id of the check that has failed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cause: Option<String>,
 }
 
 impl Extras {
@@ -47,6 +50,9 @@ pub struct AnnotatedTrace {
     pub replies: BTreeMap<u64, String>,
     /// The numbers of the `Answered` events whose replies deny the request's previous entry.
     pub denials: BTreeSet<u64>,
+    /// The id of each failed check, by the number of its event. Releases before 2027.1 wrote none.
+    #[doc(hidden)]
+    pub causes: BTreeMap<u64, String>,
     /// The values behind operations, results and steps, by the numbers of their events.
     #[doc(hidden)]
     pub about: BTreeMap<u64, About>,
@@ -75,7 +81,11 @@ impl AnnotatedTrace {
                 self.step_labels.extend(label.map(|label| (event.number, label)));
                 self.about.extend(read_about(line).map(|about| (event.number, about)));
             }
-            EventKind::Called { .. } | EventKind::Returned { .. } | EventKind::Violated { .. } => {
+            EventKind::Violated { .. } => {
+                self.causes.extend(read_cause(line).map(|cause| (event.number, cause)));
+                self.about.extend(read_about(line).map(|about| (event.number, about)));
+            }
+            EventKind::Called { .. } | EventKind::Returned { .. } => {
                 self.about.extend(read_about(line).map(|about| (event.number, about)));
             }
             EventKind::Logged { topic, .. } if topic == JournalStep::TOPIC => {
@@ -112,6 +122,7 @@ impl From<Trace> for AnnotatedTrace {
             requests: BTreeMap::new(),
             replies: BTreeMap::new(),
             denials: BTreeSet::new(),
+            causes: BTreeMap::new(),
             about: BTreeMap::new(),
             states: Vec::new(),
             thinned: Vec::new(),
@@ -129,6 +140,15 @@ impl Deref for AnnotatedTrace {
 
 fn has_fact(call: &Call) -> bool {
     !matches!(call.fact, None | Some(Fact::Other))
+}
+
+#[inline]
+fn read_cause(line: &[u8]) -> Option<String> {
+    #[derive(Deserialize)]
+    struct Line {
+        cause: Option<String>,
+    }
+    serde_json::from_slice::<Line>(line).ok()?.cause
 }
 
 #[inline]

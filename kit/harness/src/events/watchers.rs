@@ -1,10 +1,10 @@
 //! The watchers that show a test's events to the rules.
 
 use super::real_messages::RealMessages;
-use super::record_for_readers;
 use crate::failing::{self, proved_wrong};
+use crate::run_context::RunContext;
 use labrt::record::Mutex;
-use rules::{Groups, Violation};
+use rules::{BrokenInvariant, Groups};
 use std::sync::Arc;
 use trace::file::Extras;
 use trace::{Event, EventKind, Reaction, Watcher};
@@ -18,7 +18,7 @@ pub(super) struct Watched {
 
 pub(super) struct RulesWatcher {
     pub(super) watched: Arc<Mutex<Watched>>,
-    pub(super) broken: Arc<dyn Fn(Violation) + Send + Sync>,
+    pub(super) broken: Arc<dyn Fn(BrokenInvariant) + Send + Sync>,
     pub(super) messages: RealMessages,
 }
 
@@ -67,7 +67,12 @@ impl Watcher for RulesMarker {
             .filter(|_| !self.has_marked && !watched.ended)?;
         self.has_marked = true;
         let text = violation.to_string();
-        let Violation { evidence, index, .. } = violation;
-        Some(Box::new(move || record_for_readers(|| EventKind::Violated { text, evidence, index })))
+        let BrokenInvariant { invariant, evidence, index, .. } = violation;
+        Some(Box::new(move || {
+            if let Some(recording) = RunContext::current().try_recording() {
+                let event = || EventKind::Violated { text, evidence, index };
+                recording.record_violation(Some(invariant.as_str()), None, event);
+            }
+        }))
     }
 }

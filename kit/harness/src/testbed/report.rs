@@ -48,7 +48,7 @@ impl Testbed {
     #[track_caller]
     fn report_with(&self, mut failure: CheckFailure, statuses: &Statuses) {
         if !failure.names_a_rule()
-            && let Some(suspect) = self.events.suspicion()
+            && let Some(suspect) = self.events.suspected_invariant()
         {
             failure = failure.with_suspect(suspect);
         }

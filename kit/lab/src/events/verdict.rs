@@ -2,7 +2,7 @@
 //! the file records, because the check cannot repeat all of those.
 
 use course::{CauseId, RELEASE};
-use rules::{Groups, Rule, Violation};
+use rules::{BrokenInvariant, Groups};
 use std::fmt;
 use trace::file::AnnotatedTrace;
 use trace::{Event, EventKind};
@@ -24,13 +24,15 @@ pub(super) struct Verdict<'t> {
 /// A violation, and the event that shows it.
 struct Found<'t> {
     event: &'t Event,
-    violation: Violation,
+    violation: BrokenInvariant,
 }
 
 /// A failure that the test wrote into the file.
 struct Recorded<'t> {
     event: &'t Event,
     text: &'t str,
+    /// The id of the check. Files from before 2027.1 have only the text.
+    cause: Option<&'t str>,
     evidence: &'t [u64],
 }
 
@@ -55,7 +57,8 @@ impl<'t> Verdict<'t> {
     }
 
     fn recorded(&self) -> impl Iterator<Item = Recorded<'t>> {
-        self.trace.events.iter().filter_map(Recorded::of)
+        let trace = self.trace;
+        trace.events.iter().filter_map(|event| Recorded::of(event, trace))
     }
 
     fn is_clean(&self) -> bool {
@@ -109,7 +112,7 @@ impl fmt::Display for Verdict<'_> {
             writeln!(out, "  {} violates an invariant: {violation}", name_of(event))?;
         }
         if let Some(Found { event, .. }) = self.unrecorded_refusal() {
-            let claim = Rule::Keeps.claim();
+            let claim = CauseId::AckedEntriesKept.claim();
             writeln!(out, "  {} may violate an invariant: {claim}", name_of(event))?;
             writeln!(out, "  not checked: {}", self.too_old())?;
         }
@@ -123,15 +126,16 @@ impl fmt::Display for Verdict<'_> {
 }
 
 impl<'t> Recorded<'t> {
-    fn of(event: &'t Event) -> Option<Recorded<'t>> {
+    fn of(event: &'t Event, trace: &'t AnnotatedTrace) -> Option<Recorded<'t>> {
         let EventKind::Violated { text, evidence, .. } = &event.what else { return None };
-        Some(Recorded { event, text, evidence })
+        let cause = trace.causes.get(&event.number).map(String::as_str);
+        Some(Recorded { event, text, cause, evidence })
     }
 
     /// Whether the check has found the same violation at the same event.
     fn is(&self, found: Option<&Found<'_>>) -> bool {
         let Some(Found { event, violation }) = found else { return false };
-        let is_same_rule = violation.rule.is_some_and(|rule| self.names(rule.id()));
+        let is_same_rule = self.names(violation.invariant);
         is_same_rule && self.evidence.last() == Some(&event.number)
     }
 
@@ -140,7 +144,10 @@ impl<'t> Recorded<'t> {
     }
 
     fn names(&self, invariant: CauseId) -> bool {
-        without_part(self.text).starts_with(without_part(invariant.claim()))
+        match self.cause {
+            Some(cause) => cause == invariant.as_str(),
+            None => without_part(self.text).starts_with(without_part(invariant.claim())),
+        }
     }
 }
 
@@ -177,7 +184,8 @@ fn doubtful_refusal(trace: &AnnotatedTrace) -> Option<Found<'_>> {
     if release_of(&trace.header.kit)? >= FIRST_WITH_DENIALS {
         return None;
     }
-    first_violation(trace, |_| true).filter(|found| found.violation.rule == Some(Rule::Keeps))
+    first_violation(trace, |_| true)
+        .filter(|found| found.violation.invariant == CauseId::AckedEntriesKept)
 }
 
 /// Returns the year and the number of a version such as `2026.5, edition 2026`.

@@ -8,8 +8,9 @@
 //! entries in between count as received.
 
 use super::acknowledged::Handler;
+use crate::broken::BrokenInvariant;
 use crate::liveness::Actor;
-use crate::rule::{Rule, Violation};
+use course::CauseId;
 use course::SortedMap;
 use std::ops::RangeInclusive;
 use trace::{Append, Fact, TermRun};
@@ -61,7 +62,7 @@ impl ReceivedRanges {
         leaders: &SortedMap<u64, usize>,
         snapshot: u64,
         now: Actor,
-    ) -> Option<Violation> {
+    ) -> Option<BrokenInvariant> {
         let Actor { by, at, .. } = now;
         let append = Append::of_call(&handler.call)?;
         let (index, term) = (append.previous_index, append.previous_term);
@@ -72,6 +73,6 @@ impl ReceivedRanges {
              {}, but no message has brought it that entry (S{leader} led term {term})",
             append.term,
         );
-        Some(Violation::of(Rule::Has, what, []))
+        Some(BrokenInvariant::of(CauseId::AckMatchesLog, what, []))
     }
 }

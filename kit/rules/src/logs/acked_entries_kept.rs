@@ -28,8 +28,9 @@
 
 use super::acknowledged::{AckHistory, AckedEntry};
 use super::snapshots::Snapshots;
+use crate::broken::BrokenInvariant;
 use crate::liveness::Actor;
-use crate::rule::{Rule, Violation};
+use course::CauseId;
 use course::SortedSet;
 use trace::{Append, Entries};
 
@@ -40,8 +41,8 @@ pub(crate) fn claim(append: &Append, logs: &AckHistory) -> Option<AckedEntry> {
 }
 
 /// Reports that a server denied the previous entry of a request, although it must still have it.
-pub(crate) fn on_denied(claim: AckedEntry, now: Actor) -> Violation {
-    claim.violation(Rule::Keeps, " it denied having this entry", now)
+pub(crate) fn on_denied(claim: AckedEntry, now: Actor) -> BrokenInvariant {
+    claim.violation(CauseId::AckedEntriesKept, " it denied having this entry", now)
 }
 
 /// Called when a server asks for votes in a term. `last` is its last entry: the term, then the
@@ -51,7 +52,7 @@ pub(crate) fn on_candidacy(
     last: (u64, u64),
     (logs, snapshots): (&AckHistory, &Snapshots),
     now: Actor,
-) -> Option<Violation> {
+) -> Option<BrokenInvariant> {
     let claim = logs.before(term)?.last();
     if last >= (claim.term, claim.index) {
         return None;
@@ -62,10 +63,10 @@ pub(crate) fn on_candidacy(
          last"
     );
     let Some(question) = snapshot_question(last_index, claim.index, &snapshots.received) else {
-        return Some(claim.violation(Rule::Keeps, &does, now));
+        return Some(claim.violation(CauseId::AckedEntriesKept, &does, now));
     };
     let does = format!("{does}; {question}");
-    Some(claim.violation(Rule::Keeps, &does, now))
+    Some(claim.violation(CauseId::AckedEntriesKept, &does, now))
 }
 
 /// What to ask if a candidate's log ends at or before the end of a snapshot that it took or
@@ -87,13 +88,13 @@ pub(crate) fn on_leader_entries(
     append: &Append,
     logs: &AckHistory,
     now: Actor,
-) -> Option<Violation> {
+) -> Option<BrokenInvariant> {
     let held = logs.before(append.term)?;
     let index = held.log.first_difference(append)?;
     let (claim, sent) = (held.claim(index)?, append.term_at(index)?);
     let term = append.term;
     let does = format!(", as the leader of term {term}, it sent entry {index} of term {sent}");
-    Some(claim.violation(Rule::Keeps, &does, now))
+    Some(claim.violation(CauseId::AckedEntriesKept, &does, now))
 }
 
 #[test]

@@ -18,8 +18,9 @@
 //! So an entry that is held when a request arrives, and is not truncated before the reply, was in
 //! the log the whole time. Crashes change nothing, because an acknowledged entry was saved.
 
+use crate::broken::{BrokenInvariant, EventStamp};
 use crate::liveness::Actor;
-use crate::rule::{EventStamp, Rule, Violation};
+use course::CauseId;
 use std::sync::Arc;
 use trace::{Append, Call, Entries, Fact, Log};
 
@@ -85,13 +86,13 @@ impl AckedEntries {
 
 impl AckedEntry {
     /// Reports that the server contradicts this acknowledgement by what it does now.
-    pub(crate) fn violation(self, rule: Rule, does: &str, now: Actor) -> Violation {
+    pub(crate) fn violation(self, invariant: CauseId, does: &str, now: Actor) -> BrokenInvariant {
         let AckedEntry { index, term, latest_ack } = self;
         let what = format!(
             "{} acknowledged entry {index} of term {term} to S{} at {}, but at {}{does}",
             now.by, latest_ack.to, latest_ack.at, now.at,
         );
-        now.contradiction(latest_ack.at, rule, what, ("entry", ""))
+        now.contradiction(latest_ack.at, invariant, what, ("entry", ""))
     }
 }
 

@@ -18,8 +18,9 @@
 //! a crash, because the log survived.
 
 use super::commit_knowledge::CommitKnowledge;
+use crate::broken::{BrokenInvariant, EventStamp};
 use crate::liveness::Actor;
-use crate::rule::{EventStamp, Rule, Violation};
+use course::CauseId;
 use course::SortedMap;
 use trace::{Append, Call, Entries};
 
@@ -91,7 +92,7 @@ impl FollowerCommits {
     }
 
     /// Reports that the server applied an entry that it may not apply yet.
-    pub(crate) fn violation(&self, index: u64, Actor { by, at, .. }: Actor) -> Violation {
+    pub(crate) fn violation(&self, index: u64, Actor { by, at, .. }: Actor) -> BrokenInvariant {
         let term = self.term;
         let receipts = self.terms.get(&term).copied();
         let TermReceipts { commit, matched, at: since } = receipts.unwrap_or_default();
@@ -104,6 +105,6 @@ impl FollowerCommits {
                  index {commit} and accepted no entry after {matched}"
             );
         }
-        Violation::of(Rule::CommitsMatched, what, [since])
+        BrokenInvariant::of(CauseId::CommitsMatched, what, [since])
     }
 }

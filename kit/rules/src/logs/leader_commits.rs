@@ -29,8 +29,9 @@
 
 use super::commit_knowledge::CommitKnowledge;
 use super::configurations::{Members, members_suffix};
+use crate::broken::{BrokenInvariant, EventStamp};
 use crate::liveness::{Actor, quorum};
-use crate::rule::{EventStamp, Rule, Violation};
+use course::CauseId;
 use course::SortedMap;
 use std::fmt::Write;
 use std::time::Duration;
@@ -237,24 +238,32 @@ impl LeaderCommits {
         commit: u64,
         known: &CommitKnowledge,
         now: Actor,
-    ) -> Option<Violation> {
+    ) -> Option<BrokenInvariant> {
         let may_send = commit <= known.committed();
         if may_send { None } else { self.violation(("sent commit index", commit), now) }
     }
 
     /// Reports that a leader committed an entry that it may not commit.
-    pub(crate) fn violation(&self, (did, commit): (&str, u64), now: Actor) -> Option<Violation> {
+    pub(crate) fn violation(
+        &self,
+        (did, commit): (&str, u64),
+        now: Actor,
+    ) -> Option<BrokenInvariant> {
         let Actor { by, at, .. } = now;
         let (term, counted) = (self.term(by)?, self.counted);
         let members = self.configurations.last()?;
         let mut what = format!("{by}, leader of term {term}, {did} {commit} at {at}, but ");
-        let rule = if counted.max(self.held_back) >= commit {
+        let invariant = if counted.max(self.held_back) >= commit {
             what += "no majority had confirmed an entry of its own term to it";
-            if self.held_back >= commit { Rule::CommitsMajority } else { Rule::CommitsOwnTerm }
+            if self.held_back >= commit {
+                CauseId::CommitsMajority
+            } else {
+                CauseId::CommitsOwnTerm
+            }
         } else {
             let whom = members_suffix(members, self.matches.len());
             let _ = write!(what, "a majority{whom} had confirmed entries only up to {counted}");
-            Rule::CommitsMajority
+            CauseId::CommitsMajority
         };
         what += ". Confirmed to it in this term:";
         let others = self.matches.iter().enumerate();
@@ -266,6 +275,6 @@ impl LeaderCommits {
                 _ => write!(what, "entry {index} of term {term} by S{peer}"),
             };
         }
-        Some(Violation::of(rule, what, self.matches.iter().map(|(_, told)| *told)))
+        Some(BrokenInvariant::of(invariant, what, self.matches.iter().map(|(_, told)| *told)))
     }
 }

@@ -7,8 +7,9 @@
 //! to remember the lowest and the highest index seen for each term. No entry can be from a later
 //! term than the message.
 
+use crate::broken::{BrokenInvariant, EventStamp};
 use crate::liveness::Actor;
-use crate::rule::{EventStamp, Rule, Violation};
+use course::CauseId;
 use course::SortedMap;
 use trace::TermRun;
 
@@ -38,7 +39,7 @@ impl LeaderLogs {
         term: u64,
         runs: impl Iterator<Item = TermRun>,
         now: Actor,
-    ) -> Option<Violation> {
+    ) -> Option<BrokenInvariant> {
         let (leader, entries) = self.0.entry(term).or_insert((now.by.server, SortedMap::new()));
         if *leader != now.by.server {
             // There are two leaders in one term. The rules on votes report that.
@@ -66,13 +67,13 @@ impl LeaderLogs {
     }
 }
 
-fn entry_from_later_term(term: u64, run: TermRun, Actor { by, at, .. }: Actor) -> Violation {
+fn entry_from_later_term(term: u64, run: TermRun, Actor { by, at, .. }: Actor) -> BrokenInvariant {
     let what = format!(
         "{by}, leader of term {term}, sent entry {} of term {} at {at}: an entry cannot have a \
          later term than its leader",
         run.first, run.term,
     );
-    Violation::of(Rule::AppendOnly, what, [])
+    BrokenInvariant::of(CauseId::LeaderLogGrows, what, [])
 }
 
 fn conflicting_entry(
@@ -80,7 +81,7 @@ fn conflicting_entry(
     run: TermRun,
     (other, seen): (&u64, &SeenRange),
     Actor { by, at, .. }: Actor,
-) -> Violation {
+) -> BrokenInvariant {
     let what = format!(
         "{by}, leader of term {term}, sent {} of term {other} by {}, but at {at} it sent {} of \
          term {}: a leader never changes its log, and terms never decrease along it",
@@ -89,7 +90,7 @@ fn conflicting_entry(
         entries(run.first, run.last),
         run.term,
     );
-    Violation::of(Rule::AppendOnly, what, [seen.at])
+    BrokenInvariant::of(CauseId::LeaderLogGrows, what, [seen.at])
 }
 
 fn entries(first: u64, last: u64) -> String {

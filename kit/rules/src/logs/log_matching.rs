@@ -11,8 +11,9 @@
 //! A message that begins among the entries of a term does not show where they begin, only that they
 //! begin at that index or before it. The same applies to a snapshot's last entry.
 
+use crate::broken::BrokenInvariant;
 use crate::liveness::Actor;
-use crate::rule::{Rule, Violation};
+use course::CauseId;
 use course::SortedMap;
 use std::fmt;
 use trace::{Append, TermRun};
@@ -33,7 +34,7 @@ pub(crate) struct LogMatching(SortedMap<u64, TermStart>);
 
 impl LogMatching {
     /// Called when a server sends entries of its log.
-    pub(crate) fn on_sent(&mut self, append: &Append, now: Actor) -> Option<Violation> {
+    pub(crate) fn on_sent(&mut self, append: &Append, now: Actor) -> Option<BrokenInvariant> {
         let Append { previous_index, previous_term, .. } = *append;
         let mut violation = self.record_term_start(previous_term, previous_index, None, now);
         let mut before = previous_term;
@@ -71,7 +72,7 @@ impl LogMatching {
         index: u64,
         before: Option<u64>,
         now: Actor,
-    ) -> Option<Violation> {
+    ) -> Option<BrokenInvariant> {
         let new = TermStart { index, before, witness: now };
         let known = self.0.entry(term).or_insert(new);
         let agree = match (known.before, new.before) {
@@ -90,14 +91,14 @@ impl LogMatching {
     }
 }
 
-fn mismatch(term: u64, known: &TermStart, new: &TermStart) -> Violation {
+fn mismatch(term: u64, known: &TermStart, new: &TermStart) -> BrokenInvariant {
     let (earlier, now) = (known.witness, new.witness);
     let what = format!(
         "{} sent a log at {} in which the entries of term {term} {known}, but {} sent one at {} in \
          which they {new}: the entries of a term must begin at the same place in every log",
         earlier.by, earlier.at, now.by, now.at,
     );
-    Violation::of(Rule::LogMatching, what, [earlier.at, now.at])
+    BrokenInvariant::of(CauseId::LogMatching, what, [earlier.at, now.at])
 }
 
 impl fmt::Display for TermStart {

@@ -23,8 +23,9 @@
 
 use super::commit_knowledge::CommitKnowledge;
 use super::leader_commits::LeaderCommits;
+use crate::broken::{BrokenInvariant, EventStamp};
 use crate::liveness::Actor;
-use crate::rule::{EventStamp, Rule, Violation};
+use course::CauseId;
 use course::SortedSet;
 use trace::{Call, Fact};
 
@@ -89,7 +90,7 @@ impl OwnEntries {
         commits: &LeaderCommits,
         known: &CommitKnowledge,
         Actor { by, at, .. }: Actor,
-    ) -> Option<Violation> {
+    ) -> Option<BrokenInvariant> {
         let (election, term) = (&self.election, commits.term(by)?);
         let won_at =
             election.won_at.filter(|_| (election.number, election.term) == (by.number, term))?;
@@ -106,6 +107,6 @@ impl OwnEntries {
              {by_others}: were its own entries saved?",
             won_at.at,
         );
-        Some(Violation::of(Rule::SavedFirst, what, [won_at.at]))
+        Some(BrokenInvariant::of(CauseId::SavedBeforeReply, what, [won_at.at]))
     }
 }

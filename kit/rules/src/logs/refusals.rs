@@ -13,8 +13,8 @@
 use super::ServerLogState;
 use super::acked_entries_kept;
 use super::acknowledged::Handler;
+use crate::broken::BrokenInvariant;
 use crate::liveness::Actor;
-use crate::rule::Violation;
 use course::SortedMap;
 use std::sync::Arc;
 use trace::{Append, Call, Entries as _};
@@ -69,7 +69,7 @@ impl ServerLogState {
         handler: &Handler,
         sees_applied_commands: bool,
         now: Actor,
-    ) -> Option<Violation> {
+    ) -> Option<BrokenInvariant> {
         let lost = handler.claim.filter(|it| !self.may_deny(it.index, sees_applied_commands));
         self.on_gap(&handler.call);
         Some(acked_entries_kept::on_denied(lost?, now))

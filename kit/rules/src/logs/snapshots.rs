@@ -10,8 +10,9 @@
 //! numbers than its messages have. So a snapshot also has a source if some service took it, and a
 //! leader sent one that ends later. The harness compares its contents with the applied commands.
 
+use crate::broken::{BrokenInvariant, EventStamp};
 use crate::liveness::Actor;
-use crate::rule::{EventStamp, Rule, Violation};
+use course::CauseId;
 use course::SortedSet;
 
 #[derive(Debug, Default, Clone)]
@@ -36,7 +37,7 @@ impl Snapshots {
         index: u64,
         taken_anywhere: &SortedSet<u64>,
         Actor { by, at, .. }: Actor,
-    ) -> Option<Violation> {
+    ) -> Option<BrokenInvariant> {
         let (applied, when) = self.latest;
         let may_be_renumbered = taken_anywhere.contains(&index) && index < self.last_from_leader;
         let what = if index < applied {
@@ -53,6 +54,6 @@ impl Snapshots {
             self.on_applied(index, at);
             return None;
         };
-        Some(Violation::of(Rule::Snapshots, what, [when]))
+        Some(BrokenInvariant::of(CauseId::SnapshotMovesForward, what, [when]))
     }
 }

@@ -8,8 +8,9 @@
 //! the request.
 
 use super::acknowledged::{AckHistory, AckedEntries, AckedEntry, Handler};
+use crate::broken::BrokenInvariant;
 use crate::liveness::Actor;
-use crate::rule::{Rule, Violation};
+use course::CauseId;
 use trace::Fact;
 
 /// Returns the claim by which the answer to this request will be judged. `last` is the candidate's
@@ -18,7 +19,7 @@ pub(crate) fn claim(term: u64, last: (u64, u64), logs: &AckHistory) -> Option<Ac
     logs.before(term).map(AckedEntries::last).filter(|own| last < (own.term, own.index))
 }
 
-pub(crate) fn on_granted(handler: &Handler, now: Actor) -> Option<Violation> {
+pub(crate) fn on_granted(handler: &Handler, now: Actor) -> Option<BrokenInvariant> {
     let claim = handler.claim?;
     let Some(Fact::RequestVote { term, candidate, last_index, last_term }) = handler.call.fact
     else {
@@ -28,5 +29,5 @@ pub(crate) fn on_granted(handler: &Handler, now: Actor) -> Option<Violation> {
         " it voted in term {term} for S{candidate}, whose last entry is {last_index} of term \
          {last_term}"
     );
-    Some(claim.violation(Rule::UpToDate, &does, now))
+    Some(claim.violation(CauseId::VoteUpToDate, &does, now))
 }

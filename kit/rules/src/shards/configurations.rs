@@ -12,8 +12,9 @@
 //! The order of events does not matter.
 
 use super::shard_report::{Shard, ShardReport, group};
+use crate::broken::BrokenInvariant;
 use crate::liveness::Actor;
-use crate::rule::{Rule, Violation};
+use course::CauseId;
 use course::SortedMap;
 
 /// The configurations that the servers have reported.
@@ -30,7 +31,7 @@ pub(super) struct Configurations {
     pub(super) last: SortedMap<usize, (u64, Actor)>,
     /// The first time that a group went back or skipped a configuration: a likely cause if the test
     /// fails.
-    pub(super) out_of_order: Option<Violation>,
+    pub(super) out_of_order: Option<BrokenInvariant>,
 }
 
 /// A report about a shard, and the configurations that are known so far.
@@ -80,7 +81,7 @@ impl Configurations {
         current: ShardReport<'_>,
         number: u64,
         owners: &[u64],
-    ) -> Option<Violation> {
+    ) -> Option<BrokenInvariant> {
         let mut problem = None;
         if current.now.is_up {
             let adopted_in_order = self.adopted_in_order.entry(current.gid).or_default();
@@ -96,7 +97,11 @@ impl Configurations {
         problem
     }
 
-    fn check_not_backwards(&mut self, current: ShardReport<'_>, number: u64) -> Option<Violation> {
+    fn check_not_backwards(
+        &mut self,
+        current: ShardReport<'_>,
+        number: u64,
+    ) -> Option<BrokenInvariant> {
         let now = (number, current.now);
         let (before, earlier) = self.last.insert(current.now.by.server, now)?;
         if number >= before {
@@ -107,10 +112,10 @@ impl Configurations {
             "{name} adopted configuration {number} at {at}, but had already adopted {before} at {}",
             earlier.at
         );
-        Some(Violation::of(Rule::NextConfiguration, what, [earlier.at, at]))
+        Some(BrokenInvariant::of(CauseId::NextConfiguration, what, [earlier.at, at]))
     }
 
-    fn check_none_skipped(&self, current: ShardReport<'_>, number: u64) -> Option<Violation> {
+    fn check_none_skipped(&self, current: ShardReport<'_>, number: u64) -> Option<BrokenInvariant> {
         let (name, at, gid) = (current.name(), current.now.at, current.gid);
         let latest = self.latest(gid, number);
         let before = number.checked_sub(1).filter(|before| *before > 0)?;
@@ -124,7 +129,7 @@ impl Configurations {
              reported {before}: {had_been}"
         );
         let earlier = latest.map(|(_, earlier)| earlier.at);
-        Some(Violation::of(Rule::NextConfiguration, what, earlier.into_iter().chain([at])))
+        Some(BrokenInvariant::of(CauseId::NextConfiguration, what, earlier.into_iter().chain([at])))
     }
 
     fn check_same_as_first(
@@ -132,7 +137,7 @@ impl Configurations {
         current: ShardReport<'_>,
         number: u64,
         owners: &[u64],
-    ) -> Option<Violation> {
+    ) -> Option<BrokenInvariant> {
         let told = || (owners.to_vec(), current.now);
         let (first, earlier) = self.owners.entry(number).or_insert_with(told);
         if first == owners {
@@ -146,6 +151,6 @@ impl Configurations {
             "{name} adopted configuration {number} at {at} with {owner_now} as the owner of shard \
              {differing}, but {other} had adopted it at {before} with {owner}"
         );
-        Some(Violation::of(Rule::SameConfiguration, what, [earlier.at]))
+        Some(BrokenInvariant::of(CauseId::SameConfiguration, what, [earlier.at]))
     }
 }

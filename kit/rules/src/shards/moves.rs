@@ -25,8 +25,9 @@
 
 use super::configurations::Report;
 use super::shard_report::{Shard, group};
+use crate::broken::BrokenInvariant;
 use crate::liveness::Actor;
-use crate::rule::{Rule, Violation};
+use course::CauseId;
 use course::{SortedMap, SortedSet};
 use std::ops::Bound;
 use trace::{Incarnation, ShardFact};
@@ -41,11 +42,11 @@ pub(super) struct Moves {
     /// The shards that some server has installed.
     installed: SortedSet<Shard>,
     /// The first deletion before any report of the installation.
-    pub(super) early_deletion: Option<Violation>,
+    pub(super) early_deletion: Option<BrokenInvariant>,
     /// Each installation that an incarnation has reported.
     installations: SortedSet<(Incarnation, Shard)>,
     /// The first installation that was reported after a later action on the shard.
-    pub(super) late_installation: Option<Violation>,
+    pub(super) late_installation: Option<BrokenInvariant>,
     /// For each server: the last thing that its current incarnation did with each shard.
     pub(super) last: SortedMap<usize, SortedMap<usize, LastAction>>,
 }
@@ -69,7 +70,11 @@ pub(super) struct LastAction {
 
 impl Moves {
     /// Called when a server has installed the contents of a shard.
-    pub(super) fn on_installed(&mut self, report: Report<'_>, digest: u64) -> Option<Violation> {
+    pub(super) fn on_installed(
+        &mut self,
+        report: Report<'_>,
+        digest: u64,
+    ) -> Option<BrokenInvariant> {
         self.installed.insert(report.shard);
         let replaces = self.check_replaces_nothing(report);
         self.record_action(report, "installed it");
@@ -93,7 +98,7 @@ impl Moves {
         }
     }
 
-    fn check_installed(&self, report: Report<'_>) -> Option<Violation> {
+    fn check_installed(&self, report: Report<'_>) -> Option<BrokenInvariant> {
         let Report { current, shard, configurations } = report;
         let owner = configurations.owner(shard).filter(|owner| *owner != 0)?;
         let Shard { number, configuration } = shard;
@@ -108,7 +113,7 @@ impl Moves {
             "{name} deleted shard {number} at {at}, but no server of {owner}, its owner in \
              configuration {configuration}, had reported installing it"
         );
-        Some(Violation::of(Rule::DeletedLast, what, [at]))
+        Some(BrokenInvariant::of(CauseId::ShardDeletedLast, what, [at]))
     }
 
     /// Notes what a server has done with a shard.
@@ -129,7 +134,7 @@ impl Moves {
     fn check_replaces_nothing(
         &self,
         Report { current, shard, .. }: Report<'_>,
-    ) -> Option<Violation> {
+    ) -> Option<BrokenInvariant> {
         let Shard { number, configuration } = shard;
         let last = self.last.get(&current.now.by.server)?.get(&number)?;
         if !current.now.is_up || last.configuration < configuration {
@@ -141,7 +146,7 @@ impl Moves {
             "{name} installed shard {number} of configuration {configuration} at {at}, but had \
              already {done} in configuration {latest} at {before}"
         );
-        Some(Violation::of(Rule::InstalledFirst, what, [before]))
+        Some(BrokenInvariant::of(CauseId::ShardReplacesNothingNewer, what, [before]))
     }
 
     /// Called when a server has given up or installed a shard. Returns a violation if its contents
@@ -151,7 +156,7 @@ impl Moves {
         Report { current, shard, configurations }: Report<'_>,
         digest: u64,
         did: &'static str,
-    ) -> Option<Violation> {
+    ) -> Option<BrokenInvariant> {
         if !current.now.is_up || !ShardFact::is_digest_of_values(digest) {
             return None;
         }
@@ -181,6 +186,6 @@ impl Moves {
             "{name} {did} shard {number} in configuration {configuration} at {at}, but its values \
              differ from those that {other} {its} at {before}{restart}"
         );
-        Some(Violation::of(Rule::SameContents, what, [before]))
+        Some(BrokenInvariant::of(CauseId::SameShardContents, what, [before]))
     }
 }

@@ -20,8 +20,9 @@
 
 use super::configurations::Report;
 use super::shard_report::{Shard, ShardReport, group};
+use crate::broken::{BrokenInvariant, EventStamp};
 use crate::liveness::Actor;
-use crate::rule::{EventStamp, Rule, Violation};
+use course::CauseId;
 use course::SortedMap;
 use std::collections::BTreeMap;
 
@@ -34,7 +35,7 @@ pub(super) struct Writes {
     /// For each server: when a leader's snapshot last reached it.
     pub(super) snapshots: SortedMap<usize, EventStamp>,
     /// The first write that was first reported after a later owner's write.
-    pub(super) outdated: Option<Violation>,
+    pub(super) outdated: Option<BrokenInvariant>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -64,7 +65,11 @@ struct AcceptedWrite {
 
 impl Writes {
     /// Called when a server has applied a write that was not a duplicate.
-    pub(super) fn on_write(&mut self, report: Report<'_>, request: Request) -> Option<Violation> {
+    pub(super) fn on_write(
+        &mut self,
+        report: Report<'_>,
+        request: Request,
+    ) -> Option<BrokenInvariant> {
         let Report { current, shard, configurations } = report;
         let Shard { number, configuration } = shard;
         let (gid, now) = (current.gid, current.now);
@@ -101,7 +106,7 @@ fn check_accepted_once(
     Request { client, sequence }: Request,
     (write, first): (Write, Write),
     before: Option<Write>,
-) -> Option<Violation> {
+) -> Option<BrokenInvariant> {
     let is_same_group = first.gid == write.gid;
     let earlier = if is_same_group && first.configuration == write.configuration {
         before.filter(|before| before.configuration == write.configuration)?
@@ -129,7 +134,7 @@ fn check_accepted_once(
          {conflict}",
         write.configuration, write.first.at
     );
-    Some(Violation::of(Rule::AcceptedOnce, what, [earlier.first.at]))
+    Some(BrokenInvariant::of(CauseId::WriteAcceptedOnce, what, [earlier.first.at]))
 }
 
 /// Names the snapshots that had reached the servers of these writes, because a snapshot replaces a
@@ -142,7 +147,7 @@ fn snapshots(current: ShardReport<'_>, writes: &[Write]) -> String {
     writes.iter().filter_map(received).collect()
 }
 
-fn check_not_outdated(current: ShardReport<'_>, shard: Shard, later: Write) -> Violation {
+fn check_not_outdated(current: ShardReport<'_>, shard: Shard, later: Write) -> BrokenInvariant {
     let (name, at, Shard { number, configuration }) = (current.name(), current.now.at, shard);
     let (other, before) = (current.name_of(later.first), later.first.at);
     let what = format!(
@@ -151,10 +156,10 @@ fn check_not_outdated(current: ShardReport<'_>, shard: Shard, later: Write) -> V
          {before}: does a group stop serving a shard before it gives the shard away?",
         later.configuration
     );
-    Violation::of(Rule::OneWriter, what, [before])
+    BrokenInvariant::of(CauseId::OneShardWriter, what, [before])
 }
 
-fn check_ownership(current: ShardReport<'_>, shard: Shard, owner: u64) -> Option<Violation> {
+fn check_ownership(current: ShardReport<'_>, shard: Shard, owner: u64) -> Option<BrokenInvariant> {
     if owner == current.gid {
         return None;
     }
@@ -164,5 +169,5 @@ fn check_ownership(current: ShardReport<'_>, shard: Shard, owner: u64) -> Option
         "{name} wrote to shard {number} at {at}, but {owner} owns it in configuration \
          {configuration}"
     );
-    Some(Violation::of(Rule::OneWriter, what, []))
+    Some(BrokenInvariant::of(CauseId::OneShardWriter, what, []))
 }

@@ -6,7 +6,8 @@ mod kinds;
 mod raft;
 
 use crate::testing::{Rng, assert_named, event};
-use crate::{Options, Rule, Rules, Violation};
+use crate::{BrokenInvariant, Options, Rules};
+use course::CauseId;
 use kinds::Kind;
 use raft::{Members, Server, Up};
 use std::sync::Arc;
@@ -26,7 +27,7 @@ struct World {
     dice: Rng,
     rules: Rules,
     events: u64,
-    broken: Option<Violation>,
+    broken: Option<BrokenInvariant>,
     servers: Vec<Server>,
     /// Calls that a server has decided to send, but that are not recorded yet.
     outbox: Vec<Arc<Call>>,
@@ -43,7 +44,7 @@ struct World {
 const STEPS: usize = 6_000;
 
 /// Runs a cluster of such servers until a rule is broken.
-fn run(seed: u64, kind: Kind) -> Option<Violation> {
+fn run(seed: u64, kind: Kind) -> Option<BrokenInvariant> {
     let mut dice = Rng::of(seed);
     let servers = 3 + 2 * dice.below(2);
     let members = Members::default();
@@ -323,18 +324,18 @@ fn a_correct_raft_is_never_accused() {
 #[test]
 fn a_mistake_is_named() {
     let mistakes = [
-        (Kind::CutsAlways, Rule::Keeps, 40),
-        (Kind::KeepsConflicts, Rule::Keeps, 400),
-        (Kind::LosesLog, Rule::Keeps, 40),
-        (Kind::VotesForAll, Rule::UpToDate, 40),
-        (Kind::MatchesAll, Rule::Has, 40),
-        (Kind::CommitsOld, Rule::CommitsOwnTerm, 40),
-        (Kind::CommitsAlone, Rule::CommitsMajority, 40),
-        (Kind::CommitsAll, Rule::CommitsMatched, 400),
-        (Kind::OldSnapshot, Rule::Snapshots, 40),
-        (Kind::ChangesLog, Rule::AppendOnly, 40),
-        (Kind::OldTerms, Rule::LogMatching, 40),
-        (Kind::SavesNothing, Rule::SavedFirst, 40),
+        (Kind::CutsAlways, CauseId::AckedEntriesKept, 40),
+        (Kind::KeepsConflicts, CauseId::AckedEntriesKept, 400),
+        (Kind::LosesLog, CauseId::AckedEntriesKept, 40),
+        (Kind::VotesForAll, CauseId::VoteUpToDate, 40),
+        (Kind::MatchesAll, CauseId::AckMatchesLog, 40),
+        (Kind::CommitsOld, CauseId::CommitsOwnTerm, 40),
+        (Kind::CommitsAlone, CauseId::CommitsMajority, 40),
+        (Kind::CommitsAll, CauseId::CommitsMatched, 400),
+        (Kind::OldSnapshot, CauseId::SnapshotMovesForward, 40),
+        (Kind::ChangesLog, CauseId::LeaderLogGrows, 40),
+        (Kind::OldTerms, CauseId::LogMatching, 40),
+        (Kind::SavesNothing, CauseId::SavedBeforeReply, 40),
     ];
     assert_named(&mistakes, run);
 }

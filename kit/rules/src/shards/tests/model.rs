@@ -9,8 +9,9 @@
 mod machine;
 
 use super::super::ShardRules;
+use crate::BrokenInvariant;
 use crate::testing::{Rng, assert_named, event};
-use crate::{Rule, Violation};
+use course::CauseId;
 use machine::{Entry, Machine, Mistake};
 use trace::file::Group;
 use trace::{EventKind, Incarnation};
@@ -37,7 +38,7 @@ struct World {
     reporting: Reporting,
     rules: ShardRules,
     events: u64,
-    broken: Option<Violation>,
+    broken: Option<BrokenInvariant>,
     /// The owners of the shards in each configuration.
     owners: Vec<Vec<u64>>,
     logs: Vec<Vec<Entry>>,
@@ -257,10 +258,10 @@ fn reports_that_are_missing_or_late_break_no_rule() {
 #[test]
 fn a_mistake_is_named() {
     let mistakes = [
-        (Mistake::ChecksOnArrival, Rule::OneWriter, 50),
-        (Mistake::LeavesRequests, Rule::AcceptedOnce, 50),
-        (Mistake::InstallsAgain, Rule::InstalledFirst, 50),
-        (Mistake::LosesWrite, Rule::SameContents, 50),
+        (Mistake::ChecksOnArrival, CauseId::OneShardWriter, 50),
+        (Mistake::LeavesRequests, CauseId::WriteAcceptedOnce, 50),
+        (Mistake::InstallsAgain, CauseId::ShardReplacesNothingNewer, 50),
+        (Mistake::LosesWrite, CauseId::SameShardContents, 50),
     ];
     assert_named(&mistakes, |seed, mistake| run(seed, mistake, Reporting::Complete).broken);
 }
@@ -270,8 +271,8 @@ fn a_mistake_that_looks_like_a_missing_report_is_suspected() {
     let mistakes = [
         // Usually this bug breaks a rule first: both groups accept the same request, or the
         // contents differ.
-        (Mistake::GivesTooEarly, Rule::OneWriter, 500),
-        (Mistake::DeletesAtOnce, Rule::DeletedLast, 50),
+        (Mistake::GivesTooEarly, CauseId::OneShardWriter, 500),
+        (Mistake::DeletesAtOnce, CauseId::ShardDeletedLast, 50),
     ];
     assert_named(&mistakes, |seed, mistake| {
         run(seed, mistake, Reporting::Complete).rules.suspicion().cloned()
