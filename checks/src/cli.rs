@@ -39,6 +39,7 @@ pub enum Command {
     CheckAll,
     /// Works through all other checks.
     Sweep,
+    ListChecks,
     Bench,
     CheckCourse,
     Reached,
@@ -69,11 +70,12 @@ pub enum Command {
 }
 
 /// The targets that run some steps of the checks.
-const STEP_TARGETS: [(&str, &str); 10] = [
+const STEP_TARGETS: [(&str, &str); 11] = [
     ("quick", "format clippy quick-tests"),
     ("unit-tests", "unit-tests tree-tests library-tests"),
     ("packages", "packages example"),
     ("example", "example"),
+    ("rewrite", "rewrite"),
     ("reports", "rewrite-reports"),
     ("check-sources", "clippy rustdoc other-targets"),
     ("check-seeds", "seeds"),
@@ -169,7 +171,11 @@ fn arguments_of(mut call: Call) -> Result<Arguments, String> {
     };
     match command {
         Command::Help => {}
-        Command::Bench | Command::CheckCourse | Command::Selftest | Command::Reached => {
+        Command::Bench
+        | Command::ListChecks
+        | Command::CheckCourse
+        | Command::Selftest
+        | Command::Reached => {
             call.expect_at_most(0)?;
         }
         _ => arguments.names = call.texts()?,
@@ -192,6 +198,7 @@ fn take_command(call: &mut Call) -> Result<Command, String> {
         "check" => Command::Check,
         "check-all" => Command::CheckAll,
         "sweep" => Command::Sweep,
+        "list-checks" => Command::ListChecks,
         "bench" => Command::Bench,
         "check-course" => Command::CheckCourse,
         "selftest" => Command::Selftest,

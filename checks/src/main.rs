@@ -55,6 +55,7 @@ fn run_command_line() -> Result<String, Problem> {
     }
     let passed = match arguments.command {
         Command::Help => return Ok(cli::HELP.to_owned()),
+        Command::ListChecks => return Ok(check::steps::list()),
         Command::Bench => return bench::bench(&arguments),
         Command::Check | Command::CheckAll | Command::Sweep => {
             check::check(&course, &arguments, &words)?

@@ -4,9 +4,10 @@
 use crate::check::programs::lab;
 use crate::problem::Problem;
 use checks::tree::{about, replace_file, root};
-use course::{Course, LabKind, Make, Part, Situation, edition};
+use course::{Course, Edition, LabKind, Make, Situation, edition};
 use staff::results::Results;
 use staff::work_tree::target_directory;
+use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::fs;
 use std::num::NonZeroU32;
@@ -20,6 +21,9 @@ const FILE_HEADER: &str = "\
 # `Situation` (kit/course/src/reached.rs) defines the names.
 ";
 
+/// The rows of the table, by test.
+type Rows = BTreeMap<String, String>;
+
 /// Returns each lab with the divisor of its number of seeds, because a seed of a service takes
 /// longer than one of Raft.
 pub fn shares() -> impl Iterator<Item = (&'static str, u32)> {
@@ -32,24 +36,44 @@ pub fn shares() -> impl Iterator<Item = (&'static str, u32)> {
 
 pub fn record_reached(course: &Course, seeds: Option<NonZeroU32>) -> Result<String, Problem> {
     let seeds = seeds.map_or(DEFAULT_SEEDS, NonZeroU32::get);
+    record(course, seeds, Rows::new())?;
+    let table = edition().coverage_file();
+    let others = "and fewer for the other labs";
+    Ok(format!("wrote {}, with {seeds} seeds for each test of Raft, {others}", table.display()))
+}
+
+/// Adds the rows of new tests, and removes those of deleted ones.
+pub fn record_new_tests(course: &Course) -> Result<(), Problem> {
+    record(course, DEFAULT_SEEDS, rows_in(&edition().read_coverage()?))
+}
+
+/// Writes the table. Only the tests that `rows` lacks are simulated.
+fn record(course: &Course, seeds: u32, mut rows: Rows) -> Result<(), Problem> {
+    // A few tests are done before the optimized build would be.
+    let build = if rows.is_empty() { "--optimized=1" } else { "--optimized=0" };
     let mut text = FILE_HEADER.to_owned();
     // A job has no servers, so it reaches none of the situations.
     for (lab, share) in shares().filter(|(lab, _)| LabKind::of(lab) != Some(LabKind::Batch)) {
-        let is_recorded = |part: &Part| part.lab() == lab && !part.is_hunt();
-        let parts = course.parts.iter().filter(|part| is_recorded(part));
-        let names: Vec<&str> = parts.map(|part| part.name.as_str()).collect();
-        let results = simulate(&names, seeds.div_ceil(share))?;
-        if let Some((test, run)) = results.all().find(|(_, run)| run.verdict != "pass") {
-            return Err(Problem::Found(format!("{test}: {}", run.summary())));
+        let tests = course.tests().filter(|(part, _)| part.lab() == lab && !part.is_hunt());
+        let tests: Vec<&str> = tests.map(|(_, test)| test.name.as_str()).collect();
+        let new = Vec::from_iter(tests.iter().copied().filter(|test| !rows.contains_key(*test)));
+        if !new.is_empty() {
+            let results = simulate(edition(), &new, seeds.div_ceil(share), build)?;
+            for test in new {
+                rows.insert(test.to_owned(), format_test_counts(test, &results)?);
+            }
         }
-        for (_, test) in course.tests().filter(|(part, _)| is_recorded(part)) {
-            text += &format_test_counts(&test.name, &results)?;
-        }
+        text.extend(tests.into_iter().map(|test| rows[test].as_str()));
     }
-    let table = edition().coverage_file();
-    replace_file(&root().join(&table), text)?;
-    let others = "and fewer for the other labs";
-    Ok(format!("wrote {}, with {seeds} seeds for each test of Raft, {others}", table.display()))
+    Ok(replace_file(&root().join(edition().coverage_file()), text)?)
+}
+
+fn rows_in(table: &str) -> Rows {
+    let of_test = |paragraph: &str| {
+        let (test, _) = paragraph.strip_prefix("[tests.")?.split_once(']')?;
+        Some((test.to_owned(), format!("\n{}\n", paragraph.trim_end())))
+    };
+    table.split("\n\n").filter_map(of_test).collect()
 }
 
 /// Returns the rows of one test.
@@ -71,17 +95,26 @@ fn format_test_counts(test: &str, results: &Results) -> Result<String, String> {
     Ok(text)
 }
 
-/// Simulates parts with the runner of this tree, whose output appears on the screen.
-fn simulate(parts: &[&str], seeds: u32) -> Result<Results, Problem> {
+/// Simulates tests with the runner of this tree, whose output appears on the screen. Every run must
+/// pass.
+pub fn simulate(
+    edition: &Edition,
+    tests: &[&str],
+    seeds: u32,
+    build: &str,
+) -> Result<Results, Problem> {
     let json = target_directory().join("reached.json");
     // The results of an earlier run must not count.
     let _ = fs::remove_file(&json);
-    let mut command = lab(&["test", "--advice=0"]);
+    let mut command = lab(&["test", "--advice=0", build]);
     Make::clear(&mut command);
-    command.env("EDITION", edition().name());
-    command.arg(format!("--seeds={seeds}")).arg(format!("--json={}", json.display())).args(parts);
+    command.env("EDITION", edition.name());
+    command.arg(format!("--seeds={seeds}")).arg(format!("--json={}", json.display())).args(tests);
     command.status().map_err(|error| format!("cargo cannot be started: {error}"))?;
     let results = Results::read(&fs::read(&json).map_err(about(&json))?)?;
+    if let Some((test, run)) = results.all().find(|(_, run)| run.verdict != "pass") {
+        return Err(Problem::Found(format!("{test}: {}", run.summary())));
+    }
     match results.not_run() {
         None => Ok(results),
         Some(test) => Err(format!("{test} was not run: see what the runner printed above").into()),

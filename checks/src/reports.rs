@@ -31,7 +31,7 @@ use crate::tree::{Source, about, files_below, read_text, root};
 use std::path::{Path, PathBuf};
 
 /// The command that rewrites the stored reports and the samples.
-pub const REWRITE: &str = "make reports";
+pub const REWRITE: &str = "make rewrite";
 
 const FOLDER: &str = "checks/reports";
 const MARKER: &str = "<!-- report ";

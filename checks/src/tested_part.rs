@@ -4,7 +4,6 @@ use crate::problem::Problem;
 use course::{Edition, Part};
 use serde_json::Value;
 use staff::work_tree::{WorkTree, combined_output};
-use std::path::PathBuf;
 use std::{fmt, fs, slice};
 
 pub struct TestedPart {
@@ -35,7 +34,7 @@ impl TestedPart {
     }
 
     pub fn forget_look(work_tree: &WorkTree, edition: &Edition, part: &Part) {
-        let _ = fs::remove_file(file_of_look(work_tree, edition, part));
+        let _ = fs::remove_file(edition.look_in(&work_tree.build, part));
     }
 
     /// Runs the command once. It continues the last look, if that is incomplete.
@@ -45,7 +44,7 @@ impl TestedPart {
         part: &Part,
         settings: &[&str],
     ) -> Result<TestedPart, Problem> {
-        let file = file_of_look(work_tree, edition, part);
+        let file = edition.look_in(&work_tree.build, part);
         let build = if TestedPart::is_optimized(part) { "OPTIMIZED=1" } else { "OPTIMIZED=0" };
         let arguments = [&["test", "MODE=sim", "SEED=0", "FIRST=1", build], settings].concat();
         let (results, output) =
@@ -87,10 +86,6 @@ impl TestedPart {
     pub fn is_reported(&self) -> bool {
         !self.has_passed || self.has_failed_step() || self.replay().is_some()
     }
-}
-
-fn file_of_look(work_tree: &WorkTree, edition: &Edition, part: &Part) -> PathBuf {
-    work_tree.build.join(format!("debug/second-look-{}-{}.json", edition.name(), part.name))
 }
 
 impl fmt::Display for TestedPart {

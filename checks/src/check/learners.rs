@@ -6,7 +6,7 @@
 
 use super::learner_tree::{LearnerTree, Stop, parts_of};
 use super::programs::{empty_folder, run};
-use super::{CheckRun, own_threads, races, screens};
+use super::{CheckRun, own_threads, races};
 use crate::problem::Problem;
 use checks::tree::{files_below, read_text, root, write_file};
 use course::{Course, Edition, Part};
@@ -73,11 +73,9 @@ fn try_answer(tree: &mut LearnerTree, part: &Part, step: usize) -> Result<Option
     Ok((!fits).then_some(row))
 }
 
-/// Checks that the diffs still apply to the skeleton, and the bugs of [`screens`] and [`races`] to
-/// the result.
+/// Checks that the diffs still apply to the skeleton, and the bugs of [`races`] to the result.
 pub fn check_patches(_: &CheckRun) -> Result<(), Problem> {
-    editions::all()?.iter().try_for_each(check_patches_of)?;
-    screens::planted_trees().map(drop)
+    editions::all()?.iter().try_for_each(check_patches_of)
 }
 
 fn check_patches_of(edition: &Edition) -> Result<(), Problem> {

@@ -7,7 +7,6 @@ mod marks;
 
 use super::CheckRun;
 use super::learner_tree::{LearnerTree, edition_named};
-use super::screens::last_screen;
 use crate::problem::Problem;
 use crate::tested_part::TestedPart;
 use bug::{Bug, Designs};
@@ -20,6 +19,7 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 use std::{fmt, fs};
 
+const COLUMNS: usize = 80;
 const ROWS: usize = 24;
 const SETTINGS: [&str; 5] =
     ["COLUMNS=80", "LINES=24", "NO_COLOR=1", "RUST_BACKTRACE=0", "LC_ALL=C"];
@@ -142,7 +142,7 @@ fn test(
     let reports = tested.reports.replace(&*tree.work_tree.build.to_string_lossy(), "target");
     // After a failure, make adds a row with its own error.
     let last_row = if tested.has_passed { "" } else { "make: *** Error 1\n" };
-    let screen = last_screen(&(reports + last_row), ROWS);
+    let screen = last_screen(&(reports + last_row));
     write_file(&screen_file(bug, build), &screen)?;
 
     let row = Row {
@@ -211,4 +211,25 @@ impl fmt::Display for Row {
         };
         write!(formatter, "{found:25}  {screen:24}  {:3} s", self.seconds)
     }
+}
+
+/// Returns what a terminal shows in the end: long lines wrap, and the prompt takes the last row.
+fn last_screen(output: &str) -> String {
+    let mut rows = Vec::new();
+    for line in output.lines().chain(["$"]) {
+        let characters: Vec<char> = line.chars().collect();
+        if characters.is_empty() {
+            rows.push(String::new());
+        }
+        rows.extend(characters.chunks(COLUMNS).map(String::from_iter));
+    }
+    rows[rows.len().saturating_sub(ROWS)..].join("\n") + "\n"
+}
+
+#[test]
+fn wrapped_lines_and_the_prompt_push_rows_off_the_screen() {
+    let full = "–".repeat(COLUMNS);
+    let empty = "\n".repeat(ROWS - 3);
+    let screen = last_screen(&format!("gone\n{full}rest\n{empty}"));
+    assert_eq!(screen, format!("{full}\nrest\n{empty}$\n"));
 }

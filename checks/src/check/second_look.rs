@@ -1,69 +1,31 @@
-//! The checks `second-look` and `mutants`, which run `make test` on the solutions in
-//! `checks/learners`, with and without a changed line.
+//! The check `second-look`, which runs `make test` on the solutions in `checks/learners`, with and
+//! without a changed line.
 
 use super::CheckRun;
 use super::learner_tree::{LearnerTree, edition_named, parts_of};
 use super::learners::after_step;
 use crate::problem::Problem;
 use crate::tested_part::TestedPart;
-use checks::tree::{read_text, root};
 use course::{Edition, Part};
 use handout::solutions::Sources;
-use serde::Deserialize;
 use staff::zoo::plant::shorten_builds;
-use std::path::PathBuf;
-
-const MUTANTS_FILE: &str = "checks/zoo/mutants.toml";
 
 pub const NO_ADVICE: &str = "a correct solution gets a complete second look, and no advice";
-
-#[derive(Deserialize)]
-struct Mutants {
-    mutant: Vec<Mutant>,
-}
-
-#[derive(Default, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-struct Mutant {
-    file: PathBuf,
-    old: String,
-    new: String,
-    /// How many equal lines come before the changed one.
-    skip: usize,
-    /// Why the change is not a bug.
-    harmless: Option<String>,
-}
-
-impl Mutant {
-    fn planted_in(&self, solution: &Sources) -> Result<Sources, String> {
-        let missing = || format!("{} lacks the line `{}`", self.file.display(), self.old);
-        let mut lines: Vec<&str> = solution.get(&self.file).ok_or_else(missing)?.lines().collect();
-        let line = lines.iter_mut().filter(|line| line.trim() == self.old).nth(self.skip);
-        *line.ok_or_else(missing)? = &self.new;
-        let mut sources = solution.clone();
-        sources.insert(self.file.clone(), lines.join("\n") + "\n");
-        Ok(sources)
-    }
-}
 
 /// A follower that always truncates passes the graded tests, and gets advice. One that never
 /// truncates fails them, and the report names the same step.
 pub fn follow_advice(_: &CheckRun) -> Result<(), Problem> {
     const STEP: &str = "a unit test of 2B, step 1 fails";
     let edition = edition_named("2023")?;
-    let [_, part] = first_parts(edition);
-    let mut tree = tree_with_first_parts(edition, "first")?;
+    let [election, part] = ["2A", "2B"].map(|name| edition.course.parts_named(name)[0]);
+    let mut tree = LearnerTree::new(edition, "")?;
+    write_part(&mut tree, "first", election)?;
+    write_part(&mut tree, "first", part)?;
     let solution = tree.sources.clone();
     let correct = test(&tree, edition, part)?;
     require(correct.is_spared(), NO_ADVICE, &correct.output)?;
 
-    let keeping_if = |condition: &str| Mutant {
-        file: "raft/src/log.rs".into(),
-        old: "if self.has(index, entry.term) {".into(),
-        new: format!("if {condition} {{"),
-        ..Mutant::default()
-    };
-    tree.sources = keeping_if("index <= self.snapshot_index").planted_in(&solution)?;
+    tree.sources = keeping_entries_if("index <= self.snapshot_index", &solution)?;
     let advised = test(&tree, edition, part)?;
     let output = &advised.output;
     require(advised.has_passed && !output.contains("FAIL"), "the verdict stays", output)?;
@@ -84,10 +46,22 @@ pub fn follow_advice(_: &CheckRun) -> Result<(), Problem> {
     let is_named = commented.output.contains(STEP);
     require(is_named, "a leftover comment does not hide its step's tests", &commented.output)?;
 
-    tree.sources = keeping_if("index <= self.last()").planted_in(&solution)?;
+    tree.sources = keeping_entries_if("index <= self.last()", &solution)?;
     let failed = test(&tree, edition, part)?;
     let is_named = !failed.has_passed && failed.output.contains(STEP);
     require(is_named, "a graded failure names the step", &failed.output)
+}
+
+/// Returns the solution with another condition under which a follower keeps an entry.
+fn keeping_entries_if(condition: &str, solution: &Sources) -> Result<Sources, String> {
+    const LINE: &str = "if self.has(index, entry.term) {";
+    let mut sources = solution.clone();
+    let log = sources.entry("raft/src/log.rs".into()).or_default();
+    if !log.contains(LINE) {
+        return Err(format!("raft/src/log.rs lacks the line `{LINE}`"));
+    }
+    *log = log.replacen(LINE, &format!("if {condition} {{"), 1);
+    Ok(sources)
 }
 
 /// Tests each of an edition's own parts as soon as the learner has written it.
@@ -107,57 +81,6 @@ pub fn spare_learner(check: &CheckRun) -> Result<(), Problem> {
         require(result.is_spared(), NO_ADVICE, &result.output)?;
     }
     Ok(())
-}
-
-/// Prints what the tests of Raft's first two parts say about each mutant.
-pub fn measure_mutants(_: &CheckRun) -> Result<(), Problem> {
-    let text = read_text(&root().join(MUTANTS_FILE))?;
-    let all: Mutants = toml::from_str(&text).map_err(|error| format!("{MUTANTS_FILE}: {error}"))?;
-    let edition = edition_named("2023")?;
-    let mut tree = tree_with_first_parts(edition, "second")?;
-    let solution = tree.sources.clone();
-    let mut bugs = 0;
-    let mut graded = 0;
-    let mut reported = 0;
-    for mutant in &all.mutant {
-        tree.sources = mutant.planted_in(&solution)?;
-        let kind = if mutant.harmless.is_some() { "harmless" } else { "bug" };
-        println!("{kind} in {}: `{}` becomes `{}`", mutant.file.display(), mutant.old, mutant.new);
-        let results = test_until_failure(&tree, edition)?;
-        if mutant.harmless.is_none() {
-            bugs += 1;
-            graded += usize::from(results.iter().any(|result| !result.has_passed));
-            reported += usize::from(results.iter().any(TestedPart::is_reported));
-        }
-    }
-    println!("of {bugs} bugs, the graded tests find {graded}; with the second look {reported}");
-    Ok(())
-}
-
-/// Begins with the later part, at which the learner is.
-fn test_until_failure(tree: &LearnerTree, edition: &Edition) -> Result<Vec<TestedPart>, Problem> {
-    let mut results: Vec<TestedPart> = Vec::new();
-    for part in first_parts(edition).into_iter().rev() {
-        if results.iter().all(|result| result.has_passed) {
-            let result = test(tree, edition, part)?;
-            let step = result.output.lines().find(|line| line.contains("a unit test of "));
-            println!("  {}: {result} {}", part.name, step.unwrap_or_default());
-            results.push(result);
-        }
-    }
-    Ok(results)
-}
-
-fn first_parts(edition: &Edition) -> [&Part; 2] {
-    ["2A", "2B"].map(|name| edition.course.parts_named(name)[0])
-}
-
-fn tree_with_first_parts(edition: &Edition, learner: &str) -> Result<LearnerTree, Problem> {
-    let mut tree = LearnerTree::new(edition, "")?;
-    for part in first_parts(edition) {
-        write_part(&mut tree, learner, part)?;
-    }
-    Ok(tree)
 }
 
 pub fn write_part(tree: &mut LearnerTree, learner: &str, part: &Part) -> Result<(), Problem> {

@@ -4,8 +4,10 @@
 
 use super::compatibility::{lines_with_reasons, read_from_last_release};
 use crate::problem::Problem;
+use crate::reached;
 use checks::tree::{about, read_text, write_file};
 use course::root;
+use handout::editions;
 use staff::results::Results;
 use staff::work_tree::target_directory;
 use std::collections::BTreeMap;
@@ -21,16 +23,43 @@ type Hashes = BTreeMap<String, String>;
 /// Compares the runs with seed 0 with the edition's hashes. Also writes these hashes for the next
 /// release.
 pub fn compare_with_release(results: &Results, edition: &str) -> Result<(), Problem> {
-    let released = read_from_last_release(edition, RECORD_FILE)?;
-    let changes = read_text(&root().join(CHANGES))?;
-    let expected =
-        expected_hashes(&released, &changes, edition).map_err(about(CHANGES.as_ref()))?;
+    let expected = read_expected(edition)?;
     let lines: String = expected.iter().map(|(test, hash)| format!("{test} {hash}\n")).collect();
     write_file(&target_directory().join("seeds").join(edition).join(RECORD_FILE), lines)?;
 
     let first_runs = results.all_of_kit().filter(|(_, run)| run.seed == 0);
     let found: Vec<_> = first_runs.map(|(test, run)| (test, run.hash())).collect();
     Problem::of(&differences(&expected, &found, edition))
+}
+
+/// Lists the hash of each test that has none. A hash that has changed needs a reason, so only a
+/// person may list that.
+pub fn record_new_tests() -> Result<(), Problem> {
+    let mut lines = String::new();
+    for edition in editions::all()? {
+        let expected = read_expected(edition.name())?;
+        let tests = edition.course.tests().filter(|(part, _)| !part.is_hunt());
+        let tests = tests.map(|(_, test)| test.name.as_str());
+        let new: Vec<&str> = tests.filter(|test| !expected.contains_key(*test)).collect();
+        if new.is_empty() {
+            continue;
+        }
+        for (test, run) in reached::simulate(edition, &new, 1, "--optimized=0")?.all() {
+            let hash = run.hash().ok_or_else(|| format!("seed 0 of {test} has no hash"))?;
+            lines += &format!("{} {test} {hash:016x}\n", edition.name());
+        }
+    }
+    if !lines.is_empty() {
+        let file = root().join(CHANGES);
+        write_file(&file, format!("{}\n# These tests are new.\n{lines}", read_text(&file)?))?;
+    }
+    Ok(())
+}
+
+fn read_expected(edition: &str) -> Result<Hashes, Problem> {
+    let released = read_from_last_release(edition, RECORD_FILE)?;
+    let changes = read_text(&root().join(CHANGES))?;
+    Ok(expected_hashes(&released, &changes, edition).map_err(about(CHANGES.as_ref()))?)
 }
 
 fn expected_hashes(released: &str, changes: &str, edition: &str) -> Result<Hashes, String> {
@@ -51,15 +80,14 @@ fn differences(expected: &Hashes, found: &[(&str, Option<u64>)], edition: &str) 
     let difference = |(test, hash): &(&str, Option<u64>)| {
         let Some(hash) = hash else { return Some(format!("seed 0 of {test} has no hash")) };
         let hash = format!("{hash:016x}");
-        let what = match expected.get(*test) {
-            Some(known) if *known == hash => return None,
-            Some(_) => "has changed",
-            None => "is not recorded",
-        };
-        Some(format!(
-            "seed 0 of {test} {what}; if that is intended, add `{edition} {test} {hash}` and the \
-             reason to {CHANGES}"
-        ))
+        match expected.get(*test) {
+            Some(known) if *known == hash => None,
+            Some(_) => Some(format!(
+                "seed 0 of {test} has changed; if that is intended, add `{edition} {test} {hash}` \
+                 and the reason to {CHANGES}"
+            )),
+            None => Some(format!("seed 0 of {test} is not recorded; run `make rewrite`")),
+        }
     };
     found.iter().filter_map(difference).collect()
 }

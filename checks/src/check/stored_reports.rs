@@ -4,18 +4,18 @@ use super::learners::patched;
 use super::{CheckRun, trees};
 use crate::places;
 use crate::problem::Problem;
-use crate::zoo::run::tree_with_assertions;
+use crate::tested_part::TestedPart;
 use checks::reports::excerpt::{begins_entry, has_label};
 use checks::reports::{self, REWRITE, StoredReport};
-use checks::tree::{about, read_text, replace_file, root, sources};
+use checks::tree::{read_text, replace_file, root, sources};
 use course::{Course, Edition};
+use handout::editions;
 use handout::solutions::Sources;
 use handout::tree::Tree;
 use staff::work_tree::{WorkTree, remove};
 use staff::zoo::firing;
 use staff::zoo::patch::{Kind, Patch, Zoo};
 use staff::zoo::plant::Planter;
-use std::fs;
 use textwrap::{Options, WordSplitter};
 
 /// With these settings, the output depends neither on the cores nor on the user's environment.
@@ -39,14 +39,45 @@ pub(super) fn compare(check: &CheckRun) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Rewrites the stored reports, and then the samples in all pages.
+/// Rewrites the stored reports, whatever has changed.
 pub(super) fn rewrite(check: &CheckRun) -> Result<(), Problem> {
-    let reports = repeat(check.course, &reports::read_all()?)?;
-    for report in &reports {
+    write(&repeat(check.course, &reports::read_all()?)?)
+}
+
+/// Rewrites the stored reports, except those whose verdict has changed. These are an error.
+pub(super) fn rewrite_same_verdicts(check: &CheckRun) -> Result<(), Problem> {
+    let stored = reports::read_all()?;
+    let mut reports = repeat(check.course, &stored)?;
+    let mut changed = Vec::new();
+    for (old, new) in stored.iter().zip(&mut reports) {
+        let before = verdict(&old.output);
+        let now = verdict(&new.output);
+        if before != now {
+            changed.push(format!(
+                "{} was not rewritten, because its verdict has changed from {before:?} to \
+                 {now:?}; if that is intended, run `make reports`",
+                old.path().display()
+            ));
+            *new = old.clone();
+        }
+    }
+    write(&reports)?;
+    Problem::of(&changed)
+}
+
+/// Returns the labels that say whether a command has passed, and whether it has found a fault.
+fn verdict(output: &str) -> Vec<&'static str> {
+    let labels = ["PASS", "FAIL", "CRASH", "UNDECIDED", "KIT", "error", "warning"];
+    labels.into_iter().filter(|label| output.lines().any(|line| has_label(line, label))).collect()
+}
+
+/// Writes the reports, and then the samples in all pages.
+fn write(reports: &[StoredReport]) -> Result<(), Problem> {
+    for report in reports {
         replace_file(&root().join(report.path()), report.text())?;
     }
     for page in sources().iter().filter(|source| source.is("md")) {
-        let text = reports::with_samples(page, &reports).map_err(Problem::Found)?;
+        let text = reports::with_samples(page, reports).map_err(Problem::Found)?;
         if text != page.text {
             replace_file(&root().join(&page.path), text)?;
             println!("{} has changed: does its text still fit the samples?", page.path.display());
@@ -84,7 +115,7 @@ fn patches<'z>(zoo: &'z Zoo, report: &StoredReport) -> Result<Vec<&'z Patch>, St
 }
 
 fn plant_in_handout(patches: &[&Patch], planter: &Planter) -> Result<WorkTree, String> {
-    let tree = tree_with_assertions(planter, patches)?;
+    let tree = planter.tree_with_assertions(patches)?;
     planter.make(&without_counter(tree, planter.sources(patches)?))
 }
 
@@ -110,19 +141,15 @@ fn plant_in_clone(name: &str, bug: Option<&str>) -> Result<WorkTree, Problem> {
     Ok(work_tree)
 }
 
-/// The runner prints nothing about a second look that it has taken before on the same code.
-fn forget_second_looks(work_tree: &WorkTree) -> Result<(), String> {
-    let files = fs::read_dir(work_tree.build.join("debug")).into_iter().flatten().flatten();
-    let mut looks =
-        files.filter(|file| file.file_name().to_string_lossy().starts_with("second-look-"));
-    looks.try_for_each(|look| fs::remove_file(look.path()).map_err(about(&look.path())))
-}
-
 fn run(report: &StoredReport, work_tree: &WorkTree) -> Result<String, String> {
     // The runner's advice depends on the earlier runs that it remembers.
     remove(&work_tree.build.join("lab"))?;
     remove(&work_tree.build.join("editions"))?;
-    forget_second_looks(work_tree)?;
+    for edition in editions::all()? {
+        for part in &edition.course.parts {
+            TestedPart::forget_look(work_tree, edition, part);
+        }
+    }
     let edition = report.edition.as_ref().map(|name| format!("EDITION={name}"));
     let screen = [format!("COLUMNS={}", report.columns), format!("LINES={}", report.rows)];
     let mut arguments: Vec<&str> = report.arguments.split_whitespace().chain(SETTINGS).collect();
@@ -245,4 +272,12 @@ fn the_length_of_a_records_path_makes_no_difference() {
     let stored = "again  make replay RECORD=target/lab/choices.txt\n";
     assert_eq!(first_difference(stored, "again  make replay\n"), None);
     assert!(first_difference(stored, "again  make replay TEST=a SEED=1\n").is_some());
+}
+
+#[test]
+fn only_a_label_changes_a_verdict() {
+    let passed = verdict("PASS  10 of 10 tests passed\n");
+    assert_eq!(passed, verdict("a FAIL in a sentence\nPASS  11 of 11 tests passed\n"));
+    assert_ne!(passed, verdict("FAIL  9 of 10 tests passed\n"));
+    assert_ne!(passed, verdict("PASS  10 of 10 tests passed\nwarning: a scenario fails\n"));
 }

@@ -4,7 +4,7 @@
 //! Cargo build them, and runs one program per core.
 
 use super::programs::{
-    build_artifacts, cannot_start, cargo, count_passed, require_component, require_git,
+    build_artifacts, cannot_start, cargo, count_passed, require_component, require_git, run,
 };
 use super::{CheckRun, reference};
 use crate::problem::Problem;
@@ -22,9 +22,10 @@ use std::time::Duration;
 const TIME_LIMIT: Duration = Duration::from_secs(10 * 60);
 
 /// The packages that `make check` tests, besides the students' crates: the network, the runtime,
-/// the rules, the checker and the runner. `checks` is here for tidy.
-const CORE_PACKAGES: [&str; 7] =
-    ["labrpc", "labrt", "rules", "step-rules", "linear", "lab", "checks"];
+/// the rules, the checker, the runner, and the tables that a recipe changes. `checks` is here for
+/// tidy.
+const CORE_PACKAGES: [&str; 9] =
+    ["labrpc", "labrt", "rules", "step-rules", "linear", "lab", "course", "explain", "checks"];
 
 /// The programs in their `tests` folders that `make check` runs. The others take much longer.
 const CORE_PROGRAMS: [&str; 6] = ["network", "records", "threads", "world", "versioned", "tidy"];
@@ -109,6 +110,14 @@ fn run_selected(check: &CheckRun, what: &[&str]) -> Result<(), Problem> {
 pub fn run_quick_tests(check: &CheckRun) -> Result<(), Problem> {
     run_selected(check, &["--lib", "--bin=lab", "--bin=checks", "--test=tidy"])?;
     reference::simulate_few_seeds(check)
+}
+
+/// Rewrites each program's `effects.txt`, which lists what every setting does to every command.
+pub fn rewrite_effects(check: &CheckRun) -> Result<(), Problem> {
+    let programs = ["--package=lab", "--package=staff", "--package=checks", "--lib", "--bins"];
+    let mut tests = cargo_test(check, &programs);
+    Make::clear(tests.args(["--quiet", "every_setting_has_its_recorded_effect"]));
+    run(tests.env("REWRITE_EFFECTS", "1"))
 }
 
 pub fn run_browser_tests(check: &CheckRun) -> Result<(), Problem> {

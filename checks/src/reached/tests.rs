@@ -1,6 +1,6 @@
 //! `Reference` reads the table that `checks reached` writes.
 
-use super::{FILE_HEADER, format_test_counts};
+use super::{FILE_HEADER, format_test_counts, rows_in};
 use checks::tree::root;
 use course::{Reached, ReferenceCoverage, Run, Simulated, Situation};
 use staff::results::Results;
@@ -35,6 +35,14 @@ fn a_test_that_reaches_nothing_is_in_the_table_and_one_that_does_not_say_is_an_e
     assert_eq!(reference.tests().collect::<Vec<_>>(), ["count_2b"]);
     let problem = rows(&[None]).expect_err("the run has no record");
     assert_eq!(problem, "count_2b: a run has no record of what it reached");
+}
+
+#[test]
+fn the_rows_of_a_known_test_stay_as_they_were_written() {
+    let written = rows(&[Some(&[Situation::Conflicts])]).expect("complete runs");
+    let other = "\n[tests.other]\nruns = 1\n";
+    let read = rows_in(&format!("{FILE_HEADER}{written}{other}"));
+    assert_eq!(Vec::from_iter(read.values()), [&written, other]);
 }
 
 #[test]

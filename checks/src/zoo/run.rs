@@ -6,10 +6,10 @@ use handout::tree::Tree;
 use staff::results::{Results, has_passed};
 use staff::work_tree::{WorkTree, target_directory};
 use staff::zoo::patch::{Kind, Patch, REFERENCE, Zoo};
-use staff::zoo::plant::{Planter, shorten_builds};
+use staff::zoo::plant::Planter;
 use std::ffi::OsString;
 use std::fmt;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// How many similar names the error for an unknown name lists.
 const MAX_SUGGESTIONS: usize = 3;
@@ -83,15 +83,6 @@ impl<'k> ZooRunner<'k> {
     pub fn plant(&self, specimen: &Specimen) -> Result<WorkTree, Problem> {
         Ok(self.planter.make(&self.tree(specimen)?)?)
     }
-}
-
-/// Returns a planted tree in which the solution's own assertions run, as in a guided workspace.
-pub fn tree_with_assertions(planter: &Planter, patches: &[&Patch]) -> Result<Tree, String> {
-    let mut tree = planter.tree(patches)?;
-    let mut handout = planter.tree(&[])?;
-    tree.extend(handout.remove_entry(Path::new("Cargo.toml")));
-    shorten_builds(&mut tree);
-    Ok(tree)
 }
 
 /// Returns the error for a patch that does not exist. It lists similar names.

@@ -1,5 +1,4 @@
-//! `make help` is the only list of make's commands. The commands that a page names must exist. No
-//! table, list or block of code may name so many that it becomes a second list.
+//! The commands that a page names must exist, and the help lists every command and setting.
 
 use checks::tree::{Source, assert_tidy, read_text, root, sources};
 use course::commands::{self, COMMANDS};
@@ -7,21 +6,17 @@ use course::settings::{self, Row};
 use std::collections::BTreeSet;
 use std::process::Command;
 
-/// How many commands of make a table, list or block of code in a page may name.
-const FEW: usize = 5;
-
 /// The help leaves out itself, and what only the scripts for earlier versions use.
 const UNLISTED: &str = "help help-all example check-sources check-seeds check-reference \
     check-handouts check-zoo CHOICES UNOPTIMIZED";
 
 #[test]
-fn commands_exist_and_are_listed_once() {
+fn the_commands_of_the_pages_exist() {
     let sources = sources();
     let rules = rules_of_make();
     let targets: Vec<&str> = targets(&rules).collect();
-    let pages: Vec<&Source> = sources.iter().filter(|source| source.is("md")).collect();
-    let unknown = pages.iter().flat_map(|page| unknown_commands(page, &targets));
-    assert_tidy(unknown.chain(pages.iter().flat_map(|page| second_lists(page))).collect());
+    let pages = sources.iter().filter(|source| source.is("md"));
+    assert_tidy(pages.flat_map(|page| unknown_commands(page, &targets)).collect());
 }
 
 #[test]
@@ -85,30 +80,10 @@ fn exists(command: &str, targets: &[&str]) -> bool {
 }
 
 fn unknown_commands(page: &Source, targets: &[&str]) -> Vec<String> {
-    let named = blocks(page).into_iter().flatten();
+    let named = named_commands(page).into_iter();
     let unknown = named.filter(|(_, command)| !exists(command, targets));
     let why = |command| format!("the Makefile has no `{command}`: see `make help`");
     unknown.map(|(line, command)| page.finding(line, why(command))).collect()
-}
-
-fn second_lists(page: &Source) -> Vec<String> {
-    let blocks = blocks(page).into_iter().filter_map(|block| {
-        let (first, _) = *block.first()?;
-        let named: BTreeSet<&str> = block.iter().map(|(_, command)| kind(command)).collect();
-        let what = format!(
-            "this block names {} commands of make (limit {FEW}): name only those that are needed \
-             here, because `make help` lists them all",
-            named.len()
-        );
-        (named.len() > FEW).then(|| page.finding(first, what))
-    });
-    blocks.collect()
-}
-
-/// Returns the kind of a command. `test-2A` and `test-2` are of the same kind.
-fn kind(command: &str) -> &str {
-    let part = command.split_once('-');
-    part.filter(|(_, part)| part.starts_with(char::is_numeric)).map_or(command, |(kind, _)| kind)
 }
 
 fn command(code: &str) -> Option<&str> {
@@ -125,20 +100,16 @@ fn spans(line: &str) -> impl Iterator<Item = &str> {
     line.split('`').skip(1).step_by(2).filter_map(command)
 }
 
-/// Returns the commands that each block of a page names, with their lines. A block is a code block,
-/// or a table, list or paragraph that blank lines separate from the rest.
-fn blocks(page: &Source) -> Vec<Vec<(usize, &str)>> {
-    let code = page.code_blocks().into_iter().map(|(first, lines)| {
-        let numbered = lines.into_iter().enumerate();
-        numbered.filter_map(|(after, line)| Some((first + after, command(line)?))).collect()
-    });
-    let text: Vec<(usize, &str)> =
-        page.text_lines().filter(|(_, line)| !line.trim().is_empty()).collect();
-    let runs = text.chunk_by(|(line, _), (next, _)| line + 1 == *next);
-    let runs = runs.map(|run| {
-        run.iter().flat_map(|(number, line)| spans(line).map(|it| (*number, it))).collect()
-    });
-    code.chain(runs).collect()
+/// Returns the commands that a page names, with their lines.
+fn named_commands(page: &Source) -> Vec<(usize, &str)> {
+    let mut named = Vec::new();
+    for (first, lines) in page.code_blocks() {
+        named.extend((first..).zip(lines).filter_map(|(at, line)| Some((at, command(line)?))));
+    }
+    for (number, line) in page.text_lines() {
+        named.extend(spans(line).map(|command| (number, command)));
+    }
+    named
 }
 
 #[test]
@@ -158,15 +129,4 @@ fn a_command_that_does_not_exist_is_found_and_words_are_left_alone() {
     assert_tidy(unknown(
         "`make sim-2A SEEDS=3` and `make list`. These\nmake it run: `make TEST=x`, `make sim-*`",
     ));
-}
-
-#[test]
-fn a_second_list_is_found_and_a_short_one_is_not() {
-    let found = |rows: &str| second_lists(&Source::new("docs/a.md", &format!("# A\n\n{rows}")));
-    let names = ["test-2A", "test-3", "sim", "replay", "list", "book"];
-    let few = names.map(|name| format!("| so | `make {name}` |\n")).concat();
-    assert_tidy(found(&format!("{few}\n{few}")));
-    let expected = "docs/a.md:3: this block names 6 commands of make (limit 5): name only those \
-                    that are needed here, because `make help` lists them all";
-    assert_eq!(found(&(few + "| so | `make clean` |\n")), [expected]);
 }

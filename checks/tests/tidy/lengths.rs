@@ -1,5 +1,5 @@
 //! No line has more than 100 columns, no function more than 70 lines, no file more than 400.
-//! A file of step tests may have 800 lines.
+//! The tests of a part may have 800 lines.
 //! (rustfmt does not break comments and strings. Clippy's limit would apply to students as well.)
 
 use checks::tree::{Source, assert_tidy, sources};
@@ -9,8 +9,8 @@ const COLUMNS: usize = 100;
 const FUNCTION_LINES: usize = 70;
 const FILE_LINES: usize = 400;
 
-/// The step tests of a part share one module, and about half of it is the text of their failures.
-const STEP_TEST_LINES: usize = 800;
+/// The graded tests of a part share one file, and so do its step tests. Each test is read alone.
+const PART_TEST_LINES: usize = 800;
 
 #[test]
 fn lines_functions_and_files_are_short() {
@@ -43,7 +43,9 @@ fn too_long(source: &Source) -> Vec<String> {
     // This solution is one file on purpose, like those of many students.
     if is_rust && !source.path.starts_with("staff/zoo/correct/plain-mutex") {
         let in_crate: PathBuf = source.path.with_extension("").iter().skip(1).collect();
-        let limit = if in_crate.starts_with("src/steps") { STEP_TEST_LINES } else { FILE_LINES };
+        let is_graded = source.path.starts_with("tests") && in_crate.iter().any(|it| it == "tests");
+        let is_of_part = is_graded || in_crate.starts_with("src/steps");
+        let limit = if is_of_part { PART_TEST_LINES } else { FILE_LINES };
         add(limit, lines.len(), limit, "lines", "divide the file");
     }
     findings
@@ -85,5 +87,7 @@ fn what_is_longer_than_its_limit_is_found() {
     assert_eq!(found("a.rs", "fn a();\n".repeat(401)).len(), 1);
     assert_tidy(found("raft/src/steps/a.rs", "fn a();\n".repeat(800)));
     assert_eq!(found("raft/src/steps/a.rs", "fn a();\n".repeat(801)).len(), 1);
+    assert_tidy(found("tests/a-tests/tests/part_2b.rs", "fn a();\n".repeat(800)));
+    assert_eq!(found("tests/a-tests/src/lib.rs", "fn a();\n".repeat(401)).len(), 1);
     assert_eq!(found("kit/lab/src/steps.rs", "fn a();\n".repeat(401)).len(), 1);
 }

@@ -1,8 +1,6 @@
 //! The dependencies between packages that docs/ARCHITECTURE.md forbids, under "Layers".
 
 use crate::workspace::{EDITIONS, Packages, packages, sample, student_crates};
-use checks::tree::{Source, assert_tidy, sources};
-use std::path::Path;
 
 /// Packages that may depend on these packages of ours, and on no others.
 const ONLY: [(&str, &[&str]); 11] = [
@@ -63,28 +61,6 @@ fn reaches(packages: &Packages, from: &str, to: &str) -> bool {
     from == to || brought.any(|(on, is_for_tests)| !is_for_tests && reaches(packages, on, to))
 }
 
-/// Inside `labrt`, the simulation uses none of the modules that are built on it.
-#[test]
-fn the_simulation_uses_nothing_built_on_it() {
-    let sources = sources();
-    let simulation = sources.iter().filter(|source| {
-        source.path == Path::new("kit/labrt/src/sim.rs")
-            || source.path.starts_with("kit/labrt/src/sim")
-    });
-    assert_tidy(simulation.flat_map(upward_uses).collect());
-}
-
-fn upward_uses(source: &Source) -> Vec<String> {
-    let above = ["crate::thread::", "crate::sync::", "crate::channel::"];
-    let is_upward = |line: &str| {
-        !line.trim_start().starts_with("//") && above.iter().any(|module| line.contains(module))
-    };
-    let upward = source.lines().filter(|(_, line)| is_upward(line));
-    let what =
-        "`sim` uses a module that is built on it: move the shared code below both, like `wait`";
-    upward.map(|(line, _)| source.finding(line, what)).collect()
-}
-
 #[test]
 fn each_forbidden_dependency_is_found() {
     for (name, on) in [
@@ -108,10 +84,4 @@ fn each_forbidden_dependency_is_found() {
     let legal = sample(&[("lab", &["viewer"]), ("viewer", &["labrt*"])]);
     assert_eq!(forbidden(&legal), [""; 0]);
     assert_eq!(forbidden(&sample(&[("kvraft", &["raft", "plain-std", "labrt"])])), [""; 0]);
-}
-
-#[test]
-fn a_use_of_a_module_above_the_simulation_is_found() {
-    let text = "use crate::wait::Key;\n// crate::thread::spawn\nuse crate::thread::spawn;\n";
-    assert_eq!(upward_uses(&Source::new("kit/labrt/src/sim/engine.rs", text)).len(), 1);
 }

@@ -183,6 +183,11 @@ impl Edition {
         if self.is_main() { target.to_owned() } else { target.join(&self.folder).join("target") }
     }
 
+    /// The file in which the runner remembers the second look at a part.
+    pub fn look_in(&self, target: &Path, part: &Part) -> PathBuf {
+        target.join(format!("debug/second-look-{}-{}.json", self.name(), part.name))
+    }
+
     /// Whether the sources and the page of a part have its name in the main edition.
     pub fn shares(&self, part: &Part) -> bool {
         !self.is_main() && part.key.is_of_default_edition()

@@ -129,7 +129,7 @@ impl Look {
 
 fn file(part: &Part) -> Option<PathBuf> {
     let target = Cargo::new(&Interrupt::default()).target_directory().ok()?;
-    Some(target.join(format!("debug/second-look-{}-{}.json", edition().name(), part.name)))
+    Some(edition().look_in(&target, part))
 }
 
 /// Says that a look without findings is incomplete, and why if that is known.

@@ -20,7 +20,7 @@ use upgrade::Vendor;
 
 /// The paths that are not handed out. Marked code, the kit's own tests and hidden files are
 /// left out as well.
-const LEFT_OUT: [&str; 19] = [
+const LEFT_OUT: [&str; 20] = [
     "CHANGELOG.md",
     "CONTRIBUTING.md",
     "checks",
@@ -28,6 +28,7 @@ const LEFT_OUT: [&str; 19] = [
     "docs/any-threads.md",
     "docs/api.md",
     "docs/changing-the-course.md",
+    "docs/checks.md",
     "docs/editions.md",
     "docs/for-staff.md",
     "docs/grading.md",

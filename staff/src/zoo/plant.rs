@@ -68,16 +68,28 @@ impl Planter {
     }
 
     pub fn tree(&self, patches: &[&Patch]) -> Result<Tree, String> {
-        let mut tree = self.reference.clone();
-        let mut sources = self.sources(patches)?;
-        firing::add_counter(&mut sources);
-        tree.extend(sources);
+        let mut tree = self.with_patches(patches)?;
         if patches.last().is_some_and(|patch| patch.kind == Kind::Bug) {
             switch_assertions_off(&mut tree);
         }
         if !patches.is_empty() {
             shorten_builds(&mut tree);
         }
+        Ok(tree)
+    }
+
+    /// Returns a tree in which the solution's own assertions run, as in a guided workspace.
+    pub fn tree_with_assertions(&self, patches: &[&Patch]) -> Result<Tree, String> {
+        let mut tree = self.with_patches(patches)?;
+        shorten_builds(&mut tree);
+        Ok(tree)
+    }
+
+    fn with_patches(&self, patches: &[&Patch]) -> Result<Tree, String> {
+        let mut tree = self.reference.clone();
+        let mut sources = self.sources(patches)?;
+        firing::add_counter(&mut sources);
+        tree.extend(sources);
         Ok(tree)
     }
 

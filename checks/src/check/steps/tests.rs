@@ -15,11 +15,14 @@ fn names(line: &str) -> Vec<String> {
 }
 
 #[test]
-fn the_page_for_contributors_names_each_step() {
-    let page = std::fs::read_to_string(course::root().join("CONTRIBUTING.md")).expect("readable");
-    for Step { name, .. } in STEPS {
-        assert!(page.contains(&format!("`{name}`")), "CONTRIBUTING.md lacks the step {name}");
-    }
+fn the_list_describes_each_step_once() {
+    let list = list();
+    let rows = list.lines().filter_map(|line| line.strip_prefix("  ")?.split(' ').next());
+    let mut listed: Vec<&str> = rows.filter(|name| !name.is_empty()).collect();
+    let mut all: Vec<&str> = STEPS.iter().map(|step| step.name).collect();
+    listed.sort();
+    all.sort();
+    assert_eq!(listed, all);
 }
 
 #[test]

@@ -11,7 +11,7 @@ use crate::problem::Problem;
 use crate::zoo::bugs::fingerprint;
 use crate::zoo::page;
 use crate::zoo::record::write_atomically;
-use crate::zoo::run::{Specimen, ZooRunner, run, tree_with_assertions};
+use crate::zoo::run::{Specimen, ZooRunner, run};
 use checks::tree::{about, root};
 use course::Run;
 use handout::build;
@@ -68,7 +68,7 @@ pub fn kept_or_found(
         return Ok(earlier);
     }
     let patches = runner.zoo.stack(specimen.patch, specimen.base);
-    let tree = tree_with_assertions(runner.planter, &patches)?;
+    let tree = runner.planter.tree_with_assertions(&patches)?;
     let fingerprint = fingerprint_without_readers(&tree);
     if let Some(earlier) = earlier.clone().filter(|earlier| earlier.fingerprint == fingerprint) {
         return Ok(earlier);

@@ -150,7 +150,10 @@ fn each_edition_has_its_points_and_explains_each_test_in_both_languages() {
             for folder in ["docs", "docs/zh"] {
                 let page = edition.read_page(&edition.page_of(part, folder).unwrap()).unwrap();
                 let names: BTreeSet<&str> = page.split('`').collect();
-                assert!(part.tests.iter().all(|it| names.contains(&*it.name)), "{}", part.name);
+                for test in &part.tests {
+                    let advice = format!("add a row to the page of {} in {folder}", part.name);
+                    assert!(names.contains(&*test.name), "{}: {advice}", test.name);
+                }
             }
         }
     }

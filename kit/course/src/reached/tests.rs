@@ -24,14 +24,14 @@ fn situations_have_names_of_their_own_and_sets_are_read_as_written() {
 fn the_table_of_the_reference_is_about_this_course() {
     let (course, reference) = (Course::load(), ReferenceCoverage::load());
     for test in reference.tests() {
-        assert!(course.test(test).is_some(), "reached.toml: no test {test}: run `make reached`");
+        assert!(course.test(test).is_some(), "reached.toml: no test {test}: run `make rewrite`");
     }
     let in_table: BTreeSet<&str> = reference.tests().collect();
     let has_events = |lab| crate::LabKind::of(lab) != Some(crate::LabKind::Batch);
     for (_, test) in course.tests().filter(|(part, _)| !part.is_beyond() && has_events(part.lab()))
     {
         let name = test.name.as_str();
-        assert!(in_table.contains(name), "reached.toml lacks {name}: run `make reached`");
+        assert!(in_table.contains(name), "reached.toml lacks {name}: run `make rewrite`");
     }
     let share = reference.share("figure_8_2c", Situation::CrashesUncommitted);
     assert!((0.5..=1.0).contains(&share), "figure 8 is about crashes: {share}");

@@ -59,10 +59,11 @@ pub fn compare<C: Debug>(file: &str, calls: &str, read: Read<C>) {
         found += &format!("{setting} {}: {effect}\n", targets.join(" "));
     }
     let file = course::root().join(file);
-    if fs::read_to_string(&file).ok().as_ref() != Some(&found) {
-        fs::write(file.with_extension("new"), found).expect("writable");
-        panic!("compare {} with effects.new, and replace it if that is intended", file.display());
+    if std::env::var_os("REWRITE_EFFECTS").is_some() {
+        fs::write(&file, &found).expect("writable");
     }
+    let is_recorded = fs::read_to_string(&file).is_ok_and(|recorded| recorded == found);
+    assert!(is_recorded, "{} is outdated: `make rewrite` shows what has changed", file.display());
 }
 
 /// Returns the lines of the command that are new.
