@@ -6,7 +6,7 @@ use super::learner_tree::{LearnerTree, Stop, edition_named, parts_of};
 use super::learners::{after_step, patched};
 use crate::problem::Problem;
 use crate::tested_part::TestedPart;
-use checks::tree::{read_text, root};
+use checks::tree::{about, read_text, root};
 use course::{Edition, Part};
 use handout::solutions::Sources;
 use std::path::Path;
@@ -119,7 +119,8 @@ fn show_the_race(tree: &LearnerTree) -> Result<(), Problem> {
     let is_shown = facts.iter().all(|fact| report.contains(fact));
     require(is_shown, "the report shows the two events, and the change between them", &report)?;
     // Without the kept diagnosis, the picture must find the race by itself.
-    staff::work_tree::remove(&tree.work_tree.build.join("lab/latest/diagnosis.json"))?;
+    let kept = tree.work_tree.build.join("lab/latest/diagnosis.json");
+    std::fs::remove_file(&kept).map_err(about(&kept))?;
     let page = tree.work_tree.make_output(&["picture", "OPTIMIZED=0", "LC_ALL=C"])?.stdout;
     let page = tree.work_tree.tree.join(String::from_utf8_lossy(&page).trim());
     let page = std::fs::read_to_string(page).unwrap_or_default();
