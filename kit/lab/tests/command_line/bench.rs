@@ -1,5 +1,6 @@
 //! Starts the runner with scripts (`tests/fake`) in place of cargo and the test binaries.
 
+use crate::fixed_tests::with_fixed_tests;
 use course::{RELEASE, TestRequest};
 use serde_json::Value;
 use signal_hook::consts::SIGINT;
@@ -15,16 +16,18 @@ use std::time::{Duration, Instant};
 /// The earlier releases whose archives in `tests/stored` contain the same kinds of files.
 pub const COMMITS: [&str; 2] = ["69c7067", "3bc8241"];
 
-/// The real course and guide, with empty crates. The runner reads the students' crates in
+/// The course and the guide, with empty crates. The runner reads the students' crates in
 /// each command, which takes most of its time if they contain the reference.
 static SMALL_TREE: LazyLock<PathBuf> = LazyLock::new(|| {
     let tree = Bench::new("small-tree").directory;
     for folder in ["kit/course", "staff", "tests"] {
         fs::create_dir_all(tree.join(folder)).expect("writable");
     }
-    for path in ["docs", "editions", "tests/course.toml", "tests/reached.toml"] {
+    for path in ["docs", "editions", "tests/reached.toml"] {
         symlink(course::root().join(path), tree.join(path)).expect("writable");
     }
+    let table = fs::read_to_string(course::root().join("tests/course.toml")).expect("readable");
+    fs::write(tree.join("tests/course.toml"), with_fixed_tests(&table)).expect("writable");
     for name in course::student_crates() {
         for folder in [format!("{name}/src"), format!("tests/{name}-tests")] {
             fs::create_dir_all(tree.join(folder)).expect("writable");

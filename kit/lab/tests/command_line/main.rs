@@ -1,5 +1,6 @@
 //! Tests the runner as a program: its arguments, its output and its exit code. Scripts in
-//! `tests/fake` stand in for Cargo and the test binaries. The course is the real one.
+//! `tests/fake` stand in for Cargo and the test binaries. The course is the real one, except
+//! for [`fixed_tests`].
 
 #![forbid(unsafe_code)]
 
@@ -9,6 +10,7 @@ mod cases;
 mod documented;
 mod editions;
 mod finish;
+mod fixed_tests;
 mod makefile;
 mod processes;
 mod shares;
