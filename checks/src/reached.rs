@@ -42,9 +42,11 @@ pub fn record_reached(course: &Course, seeds: Option<NonZeroU32>) -> Result<Stri
     Ok(format!("wrote {}, with {seeds} seeds for each test of Raft, {others}", table.display()))
 }
 
-/// Adds the rows of new tests, and removes those of deleted ones.
-pub fn record_new_tests(course: &Course) -> Result<(), Problem> {
-    record(course, DEFAULT_SEEDS, rows_in(&edition().read_coverage()?))
+/// Measures these tests again, adds the missing rows, and removes those of deleted tests.
+pub fn record_new_tests(course: &Course, new: &[&str]) -> Result<(), Problem> {
+    let mut rows = rows_in(&edition().read_coverage()?);
+    rows.retain(|test, _| !new.contains(&test.as_str()));
+    record(course, DEFAULT_SEEDS, rows)
 }
 
 /// Writes the table. Only the tests that `rows` lacks are simulated.

@@ -5,8 +5,9 @@ use super::{CheckRun, reference, seed_hashes, stored_reports, test_programs};
 use crate::problem::Problem;
 use crate::reached;
 use checks::tree::{Source, sources};
+use course::{TestRequest, edition};
 
-/// The number of changed lines that are shown for each file.
+/// The number of removed lines that are shown for each file, and that of added ones.
 const SHOWN_LINES: usize = 10;
 
 pub fn rewrite_all(check: &CheckRun) -> Result<(), Problem> {
@@ -27,8 +28,12 @@ pub fn rewrite_all(check: &CheckRun) -> Result<(), Problem> {
 }
 
 fn rewrite_each(check: &CheckRun) -> Result<(), Problem> {
+    let request = TestRequest::from_environment().unwrap_or_default();
+    if let Some((name, _)) = request.seed_affecting_variables().next() {
+        return Err(format!("{name} changes what a seed does, so leave it unset").into());
+    }
     test_programs::rewrite_effects(check)?;
-    reached::record_new_tests(check.course)?;
+    reached::record_new_tests(check.course, &seed_hashes::unreleased_tests(edition())?)?;
     seed_hashes::record_new_tests()?;
     // If a seed has changed, the reports below would silently show other runs.
     reference::simulate_graded_tests(check)?;
@@ -36,14 +41,18 @@ fn rewrite_each(check: &CheckRun) -> Result<(), Problem> {
 }
 
 fn describe_change(old: &Source, new: &Source) -> String {
-    let removed = lines_missing_in(&new.text, &old.text).map(|line| format!("\n  - {line}"));
-    let added = lines_missing_in(&old.text, &new.text).map(|line| format!("\n  + {line}"));
-    let mut lines: Vec<String> = removed.chain(added).collect();
-    if lines.len() > SHOWN_LINES {
-        let rest = lines.split_off(SHOWN_LINES).len();
-        lines.push(format!("\n  and {rest} more lines, which `git diff` shows"));
+    // Nothing else guards the effects of existing settings, so the reader must see all of them.
+    let limit = if new.path.ends_with("effects.txt") { usize::MAX } else { SHOWN_LINES };
+    let mut text = format!("rewrote {}", new.path.display());
+    for (sign, known, other) in [('-', new, old), ('+', old, new)] {
+        let mut lines = lines_missing_in(&known.text, &other.text);
+        text.extend(lines.by_ref().take(limit).map(|line| format!("\n  {sign} {line}")));
+        let rest = lines.count();
+        if rest > 0 {
+            text += &format!("\n  and {rest} more lines, which `git diff` shows");
+        }
     }
-    format!("rewrote {}{}", new.path.display(), lines.concat())
+    text
 }
 
 /// Returns the lines of `other` that `text` lacks.
@@ -55,6 +64,7 @@ fn lines_missing_in<'t>(text: &'t str, other: &'t str) -> impl Iterator<Item = &
 fn a_change_shows_its_first_lines() {
     let change = |old, new: &str| describe_change(&Source::new("a", old), &Source::new("a", new));
     assert_eq!(change("one\ntwo\n", "one\nthree\n"), "rewrote a\n  - two\n  + three");
-    let long = change("", &"new\n".repeat(SHOWN_LINES + 2));
-    assert!(long.ends_with("+ new\n  and 2 more lines, which `git diff` shows"), "{long}");
+    let many = "old\n".repeat(SHOWN_LINES + 2);
+    let long = change(&many, "new\n");
+    assert!(long.ends_with("- old\n  and 2 more lines, which `git diff` shows\n  + new"), "{long}");
 }

@@ -6,7 +6,7 @@ use super::compatibility::{lines_with_reasons, read_from_last_release};
 use crate::problem::Problem;
 use crate::reached;
 use checks::tree::{about, read_text, write_file};
-use course::root;
+use course::{Edition, root};
 use handout::editions;
 use staff::results::Results;
 use staff::work_tree::target_directory;
@@ -32,15 +32,21 @@ pub fn compare_with_release(results: &Results, edition: &str) -> Result<(), Prob
     Problem::of(&differences(&expected, &found, edition))
 }
 
-/// Lists the hash of each test that has none. A hash that has changed needs a reason, so only a
-/// person may list that.
+/// Returns the tests that the last release lacks. Nobody relies on their seeds yet.
+pub fn unreleased_tests(edition: &Edition) -> Result<Vec<&str>, Problem> {
+    let released = read_from_last_release(edition.name(), RECORD_FILE)?;
+    let released = expected_hashes(&released, "", edition.name())?;
+    let tests = edition.course.tests().filter(|(part, _)| !part.is_hunt());
+    let tests = tests.map(|(_, test)| test.name.as_str());
+    Ok(tests.filter(|test| !released.contains_key(*test)).collect())
+}
+
+/// Lists the present hash of each unreleased test. If the hash of a released test has changed, a
+/// person must list it with the reason.
 pub fn record_new_tests() -> Result<(), Problem> {
     let mut lines = String::new();
     for edition in editions::all()? {
-        let expected = read_expected(edition.name())?;
-        let tests = edition.course.tests().filter(|(part, _)| !part.is_hunt());
-        let tests = tests.map(|(_, test)| test.name.as_str());
-        let new: Vec<&str> = tests.filter(|test| !expected.contains_key(*test)).collect();
+        let new = unreleased_tests(edition)?;
         if new.is_empty() {
             continue;
         }
@@ -49,11 +55,17 @@ pub fn record_new_tests() -> Result<(), Problem> {
             lines += &format!("{} {test} {hash:016x}\n", edition.name());
         }
     }
-    if !lines.is_empty() {
-        let file = root().join(CHANGES);
-        write_file(&file, format!("{}\n# These tests are new.\n{lines}", read_text(&file)?))?;
-    }
-    Ok(())
+    let file = root().join(CHANGES);
+    Ok(write_file(&file, with_new_tests(&read_text(&file)?, &lines))?)
+}
+
+/// Replaces the paragraph on new tests with one that has these lines.
+fn with_new_tests(changes: &str, lines: &str) -> String {
+    const REASON: &str = "# These tests are new.";
+    let new = (!lines.is_empty()).then(|| format!("{REASON}\n{lines}"));
+    let others = changes.split("\n\n").filter(|paragraph| !paragraph.starts_with(REASON));
+    let paragraphs = Vec::from_iter(others.chain(new.as_deref()).map(str::trim_end));
+    paragraphs.join("\n\n") + "\n"
 }
 
 fn read_expected(edition: &str) -> Result<Hashes, Problem> {
@@ -102,4 +114,13 @@ fn only_a_released_or_a_listed_hash_passes() {
     assert_eq!(count(&[("a", None), ("b", Some(2)), ("c", Some(4))]), 3);
     assert_eq!(count(&[]), 1);
     assert!(expected_hashes(released, "2023 b 3", "2023").is_err());
+}
+
+#[test]
+fn the_hashes_of_new_tests_are_replaced() {
+    let listed = "# Why.\n2023 a 1\n";
+    let first = with_new_tests(listed, "2023 b 2\n");
+    assert_eq!(first, "# Why.\n2023 a 1\n\n# These tests are new.\n2023 b 2\n");
+    assert_eq!(with_new_tests(&first, "2023 b 3\n"), first.replace("b 2", "b 3"));
+    assert_eq!(with_new_tests(&first, ""), listed);
 }

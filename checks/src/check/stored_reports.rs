@@ -50,12 +50,12 @@ pub(super) fn rewrite_same_verdicts(check: &CheckRun) -> Result<(), Problem> {
     let mut reports = repeat(check.course, &stored)?;
     let mut changed = Vec::new();
     for (old, new) in stored.iter().zip(&mut reports) {
-        let before = verdict(&old.output);
-        let now = verdict(&new.output);
-        if before != now {
+        let before = verdict(&old.output).join("\n");
+        let now = verdict(&new.output).join("\n");
+        if let Some(difference) = first_difference(&before, &now) {
             changed.push(format!(
-                "{} was not rewritten, because its verdict has changed from {before:?} to \
-                 {now:?}; if that is intended, run `make reports`",
+                "{} was not rewritten, because its verdict has changed: {difference}\n\
+                 if that is intended, run `make reports`",
                 old.path().display()
             ));
             *new = old.clone();
@@ -65,10 +65,24 @@ pub(super) fn rewrite_same_verdicts(check: &CheckRun) -> Result<(), Problem> {
     Problem::of(&changed)
 }
 
-/// Returns the labels that say whether a command has passed, and whether it has found a fault.
-fn verdict(output: &str) -> Vec<&'static str> {
-    let labels = ["PASS", "FAIL", "CRASH", "UNDECIDED", "KIT", "error", "warning"];
-    labels.into_iter().filter(|label| output.lines().any(|line| has_label(line, label))).collect()
+/// Returns the lines that say whether a command has passed, and what it has found. Only the label
+/// of a pass counts, because a new test changes the rest of that line.
+fn verdict(output: &str) -> Vec<&str> {
+    const FINDINGS: [&str; 10] = [
+        "FAIL",
+        "PANIC",
+        "TIMEOUT",
+        "CRASH",
+        "MEMORY",
+        "DIFFERS",
+        "UNDECIDED",
+        "KIT",
+        "error",
+        "warning",
+    ];
+    let is_finding = |line: &&str| FINDINGS.iter().any(|label| has_label(line, label));
+    let passes = output.lines().filter(|line| has_label(line, "PASS")).map(|_| "PASS");
+    passes.chain(output.lines().filter(is_finding)).collect()
 }
 
 /// Writes the reports, and then the samples in all pages.
@@ -275,9 +289,13 @@ fn the_length_of_a_records_path_makes_no_difference() {
 }
 
 #[test]
-fn only_a_label_changes_a_verdict() {
+fn a_verdict_changes_with_a_finding_but_not_with_the_number_of_passed_tests() {
     let passed = verdict("PASS  10 of 10 tests passed\n");
     assert_eq!(passed, verdict("a FAIL in a sentence\nPASS  11 of 11 tests passed\n"));
     assert_ne!(passed, verdict("FAIL  9 of 10 tests passed\n"));
     assert_ne!(passed, verdict("PASS  10 of 10 tests passed\nwarning: a scenario fails\n"));
+    let failed = "TIMEOUT  a  17 times\nerror: deadlock\nFAIL  0 of 1 tests passed\n";
+    for (old, new) in [("TIMEOUT", "PANIC"), ("17", "2"), ("deadlock", "race")] {
+        assert_ne!(verdict(failed), verdict(&failed.replace(old, new)), "{new}");
+    }
 }

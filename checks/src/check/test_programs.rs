@@ -22,10 +22,20 @@ use std::time::Duration;
 const TIME_LIMIT: Duration = Duration::from_secs(10 * 60);
 
 /// The packages that `make check` tests, besides the students' crates: the network, the runtime,
-/// the rules, the checker, the runner, and the tables that a recipe changes. `checks` is here for
-/// tidy.
-const CORE_PACKAGES: [&str; 9] =
-    ["labrpc", "labrt", "rules", "step-rules", "linear", "lab", "course", "explain", "checks"];
+/// the harness, the rules, the checker, the runner, and the tables that a recipe changes. `checks`
+/// is here for tidy.
+const CORE_PACKAGES: [&str; 10] = [
+    "labrpc",
+    "labrt",
+    "harness",
+    "rules",
+    "step-rules",
+    "linear",
+    "lab",
+    "course",
+    "explain",
+    "checks",
+];
 
 /// The programs in their `tests` folders that `make check` runs. The others take much longer.
 const CORE_PROGRAMS: [&str; 6] = ["network", "records", "threads", "world", "versioned", "tidy"];
