@@ -50,9 +50,9 @@ impl CheckFailure {
         CheckFailure::with_cause(Cause::new(CauseKind::Check, id, headline), message)
     }
 
-    /// The failure of a run that has broken an invariant. A busy machine does not excuse it.
+    /// The failure of a run that has broken an invariant. The check that finds the violation calls
+    /// [`proved_wrong`](crate::proved_wrong), so that a busy machine does not excuse it.
     pub(crate) fn of_invariant(broken: BrokenInvariant) -> CheckFailure {
-        crate::proved_wrong();
         let cause = Cause::new(CauseKind::Check, broken.invariant, broken.invariant.claim());
         let mut failure = CheckFailure::with_cause(cause, broken.to_string());
         failure.0.names_a_rule = true;
