@@ -1,6 +1,9 @@
-//! What only a later Cargo or GitHub would complain about.
+//! Finds faults that only a later Cargo, GitHub or an editor would notice.
 
+use checks::reports;
 use checks::tree::{read_text, root, sources};
+use regex_lite::Regex;
+use serde_json::Value;
 
 #[test]
 fn build_dependencies_have_a_build_script() {
@@ -28,4 +31,40 @@ fn the_workflows_run_both_tiers_with_one_rust() {
     assert!(nightly.contains("steps: [gate, nightly]\n"));
     let pinned = check.lines().find(|line| line.starts_with("  RUST: \"1.")).expect("a version");
     assert!(nightly.contains(pinned), "nightly.yml lacks {pinned}");
+}
+
+fn read_json(path: &str) -> Value {
+    serde_json::from_str(&read_text(&root().join(path)).expect("readable")).expect("valid JSON")
+}
+
+#[test]
+fn the_dev_container_has_the_rust_of_the_workflows() {
+    let workflow = read_text(&root().join(".github/workflows/check.yml")).expect("readable");
+    let pinned = workflow.lines().find_map(|line| line.strip_prefix("  RUST: "));
+    let pinned = pinned.expect("a version").trim_matches('"');
+    assert_eq!(read_json(".devcontainer.json")["image"], format!("rust:{pinned}-bookworm"));
+}
+
+#[test]
+fn the_task_for_vs_code_finds_the_location_of_each_stored_diagnosis() {
+    let tasks = read_json(".vscode/tasks.json");
+    let pattern = |index: usize| {
+        let text = tasks["tasks"][0]["problemMatcher"]["pattern"][index]["regexp"].as_str();
+        Regex::new(text.expect("a pattern")).expect("a valid pattern")
+    };
+    let headline = pattern(0);
+    let location = pattern(1);
+    let mut found = 0;
+    for report in reports::read_all().expect("readable") {
+        let lines = Vec::from_iter(report.output.lines());
+        let Some(at) = lines.iter().position(|line| line.contains(" --> ")) else { continue };
+        // A stored headline is wrapped, as the terminal shows it. The runner prints one line.
+        let first = lines[..at].iter().rfind(|line| !line.starts_with(' ')).expect("a headline");
+        assert!(headline.is_match(first), "{}: {first}", report.name);
+        let file = location.captures(lines[at]).map(|groups| root().join(&groups[1]));
+        assert!(file.is_some_and(|file| file.is_file()), "{}: {}", report.name, lines[at]);
+        found += 1;
+    }
+    assert!(found > 0, "no stored report has a location");
+    assert!(headline.is_match("error[E0308]: mismatched types"));
 }

@@ -19,8 +19,8 @@ const LITTER: &str = ".staff-unfinished-";
 /// No handout has a larger file, and no build needs one.
 const MAX_FILE_BYTES: u64 = 16 << 20;
 
-/// Reads the guide, and what Cargo needs. Builds, Git's files, vendored crates and folders with
-/// data are left out.
+/// Reads the guide, the editor's settings, and what Cargo needs. Builds, Git's files, vendored
+/// crates and folders with data are left out.
 pub fn read_tree(root: &Path) -> Result<Tree, String> {
     let vendored = Vendor::of(root).folders;
     let is_vendored = |folder: &Path| canonical(folder).is_ok_and(|it| vendored.contains(&it));
@@ -56,7 +56,7 @@ fn is_read(root: &Path, folder: &Path) -> bool {
         return false;
     }
     if is_hidden(folder) {
-        return folder == Path::new(".cargo");
+        return [".cargo", ".vscode"].iter().any(|name| folder == Path::new(name));
     }
     let is_package = |place: &Path| place.join("Cargo.toml").exists();
     let has_package = || {

@@ -16,7 +16,9 @@ pub fn plan(plan: &mut Plan) -> Result<(), String> {
     let paths: BTreeSet<&PathBuf> = plan.new.files.keys().chain(old.record.hashes.keys()).collect();
     for path in paths {
         let is_filter = [".gitignore", ".ignore"].iter().any(|name| path == Path::new(name));
-        let is_owners = is_filter && old.files.contains_key(path);
+        let is_of_editor = path.starts_with(".vscode") || path == Path::new(".devcontainer.json");
+        let is_own_setting = is_of_editor && old.is_untouched(path) != Some(true);
+        let is_owners = (is_filter || is_own_setting) && old.files.contains_key(path);
         if !is_owners && !in_student_crate(path) && path != Path::new(LOCK_FILE) {
             plan_file(plan, &scratch, path);
         }

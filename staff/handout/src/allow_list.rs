@@ -6,10 +6,12 @@ use course::student_crates;
 use std::path::{Path, PathBuf};
 
 /// The names at the top of the workspace, besides the students' crates.
-const TOP_LEVEL_NAMES: [&str; 15] = [
+const TOP_LEVEL_NAMES: [&str; 17] = [
     ".cargo",
+    ".devcontainer.json",
     ".gitattributes",
     ".gitignore",
+    ".vscode",
     "Cargo.lock",
     "Cargo.toml",
     "LICENSE",
@@ -45,7 +47,8 @@ pub fn is_known(path: &Path, is_folder: bool) -> bool {
     };
     match text.split('/').collect::<Vec<_>>().as_slice() {
         [name] => TOP_LEVEL_NAMES.contains(name) || student_crates().contains(name),
-        [".cargo", "config.toml"] | ["tests", "course.toml" | "reached.toml"] => true,
+        [".cargo", "config.toml"] | [".vscode", "tasks.json"] => true,
+        ["tests", "course.toml" | "reached.toml"] => true,
         ["docs", "book.css" | "book.toml" | "help.txt" | "help-all.txt"] => true,
         ["docs", "pictures" | "scenarios" | "zh"] => true,
         ["docs", "scenarios", name] => {

@@ -45,7 +45,8 @@ const LEFT_OUT: [&str; 20] = [
 
 /// The hidden names in the workspace that are handed out. The others belong to Git, the staff or an
 /// editor.
-const HANDED_OUT_DOTFILES: [&str; 3] = [".cargo", ".gitattributes", ".gitignore"];
+const HANDED_OUT_DOTFILES: [&str; 5] =
+    [".cargo", ".devcontainer.json", ".gitattributes", ".gitignore", ".vscode"];
 
 /// The README of the handouts, which replaces the one of this tree.
 const README: &str = "staff/handout/README.md";
@@ -77,6 +78,7 @@ fn is_left_out(path: &Path) -> bool {
     LEFT_OUT.iter().any(|left_out| path.starts_with(left_out))
         || kit_tests::is_test_program(path)
         || (is_hidden && !HANDED_OUT_DOTFILES.iter().any(|name| path == Path::new(name)))
+        || (path.parent() == Some(Path::new(".vscode")) && name != "tasks.json")
         || path.ends_with("target")
 }
 

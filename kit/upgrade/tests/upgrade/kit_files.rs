@@ -98,3 +98,25 @@ fn a_tree_that_cargo_cannot_load_is_not_called_up_to_date() {
     bench.tree.append("raft/Cargo.toml", "[dev-dependencies]\nunknown.workspace = true\n");
     bench.refuses(&["would not be able to load", "`unknown`"]);
 }
+
+#[test]
+fn an_editors_settings_are_upgraded_only_if_they_are_not_the_owners() {
+    for path in [".vscode/tasks.json", ".devcontainer.json"] {
+        let bench = Bench::new();
+        for text in ["first\n", "second\n"] {
+            bench.handout.write(path, text);
+            bench.upgrade(&[]);
+            bench.assert_upgraded(path);
+        }
+        let edited = bench;
+        let earlier = Bench::new();
+        for bench in [edited, earlier] {
+            bench.tree.write(path, "mine\n");
+            for text in ["third\n", "fourth\n"] {
+                bench.handout.write(path, text);
+                bench.upgrade(&[]);
+                assert_eq!(bench.tree.text(path), "mine\n");
+            }
+        }
+    }
+}
