@@ -26,6 +26,7 @@ fn each_handout_is_its_edition_on_the_same_kit() {
             let sources = sources_in(&tree);
             check_packages(edition, &editions, &sources);
             check_lints(edition, &sources);
+            check_order_of_book(edition, &tree);
             assert_tidy(sources.iter().flat_map(|it| wrong_commands(edition, it)).collect());
             for source in sources.into_iter().filter(|source| source.path.starts_with("kit")) {
                 kit.entry(source.path).or_default().insert(source.text);
@@ -52,6 +53,23 @@ fn check_table(edition: &Edition, tree: &Path, is_bare: bool) {
         expected.parts.iter_mut().flat_map(|part| &mut part.step_rows).for_each(Vec::clear);
     }
     assert_eq!(format!("{:?}", written.course), format!("{expected:?}"));
+}
+
+/// The book lists each part once, in the order of the course. A part on request comes later.
+fn check_order_of_book(edition: &Edition, tree: &Path) {
+    let summary = std::fs::read_to_string(tree.join("docs/SUMMARY.md")).unwrap();
+    let parts = edition.course.parts.iter().filter(|part| !part.is_beyond());
+    let (optional, usual): (Vec<_>, Vec<_>) = parts.partition(|part| part.on_request);
+    for folder in ["", "zh/"] {
+        let place = |part: &&course::Part| {
+            let link = format!("]({folder}{}-", part.name.to_lowercase());
+            assert_eq!(summary.matches(&link).count(), 1, "{link} in\n{summary}");
+            summary.find(&link)
+        };
+        assert!(usual.iter().map(place).is_sorted(), "{summary}");
+        let reading = summary.find(&format!("]({folder}debugging-by-seed.md)"));
+        assert!(optional.iter().all(|part| place(part) > reading), "{summary}");
+    }
 }
 
 fn check_packages(edition: &Edition, editions: &[Edition], sources: &[Source]) {

@@ -1,7 +1,7 @@
 //! Makes the pages of a handout from the shared ones and the edition's own.
 
 use super::tree::{Tree, files};
-use course::{edition, root};
+use course::{Part, edition, root};
 use labos::files::with_slashes;
 use std::mem;
 use std::path::{Path, PathBuf};
@@ -96,22 +96,30 @@ fn remove_unused_pictures(tree: &mut Tree) {
 /// of the main one's.
 fn summary_of(tree: &Tree, summary: &str) -> String {
     let mut kept = String::new();
-    let mut follows_part = false;
     for line in summary.split_inclusive('\n') {
-        // `- [For staff](for-staff.md)`
-        let link = line.split_once("](").and_then(|(_, rest)| rest.split_once(')'));
-        let page = link.map(|(target, _)| Path::new("docs").join(target));
-        let name = page.as_deref().and_then(Path::file_name).unwrap_or_default();
-        let is_part = !edition().is_main() && name.to_string_lossy().starts_with(char::is_numeric);
-        match page {
-            Some(_) if is_part && follows_part => {}
-            Some(page) if is_part => kept += &list_of_parts(tree, &page),
+        match page_of_line(line) {
+            Some(page) if !edition().is_main() && is_of_part(&page) => {
+                kept.extend(counterpart(&page).map(|page| list_of_parts(tree, &page)));
+            }
             Some(page) if !tree.contains_key(&page) => {}
             _ => kept += line,
         }
-        follows_part = is_part;
     }
     without_empty_sections(&kept)
+}
+
+/// Returns the page of a line such as `- [For staff](for-staff.md)`.
+fn page_of_line(line: &str) -> Option<PathBuf> {
+    let (_, rest) = line.split_once("](")?;
+    Some(Path::new("docs").join(rest.split_once(')')?.0))
+}
+
+fn is_of_part(page: &Path) -> bool {
+    page.file_name().unwrap_or_default().to_string_lossy().starts_with(char::is_numeric)
+}
+
+fn counterpart(page: &Path) -> Option<PathBuf> {
+    edition().names.counterpart(&with_slashes(page).to_string_lossy()).map(PathBuf::from)
 }
 
 /// Removes the sections of a summary that list no page. The first heading is the summary's title.
@@ -121,20 +129,37 @@ fn without_empty_sections(summary: &str) -> String {
     kept.map(|(_, section)| section).collect::<Vec<_>>().join("\n# ")
 }
 
-/// Lists the pages of the parts that are in the same folder as this one.
-fn list_of_parts(tree: &Tree, beside: &Path) -> String {
+/// Lists the page of a shared part, and those of the edition's own parts that belong beside it.
+///
+/// An own part follows the previous shared part, or precedes the first one. A part that learners
+/// must choose has its place at the end of the book, so no other part joins it.
+fn list_of_parts(tree: &Tree, place: &Path) -> String {
+    let parts = edition().course.parts.iter().filter(|part| !part.is_beyond());
+    let pages = Vec::from_iter(parts.filter_map(|part| Some((part, page_of(tree, part, place)?))));
+    let is_anchor = |part: &Part| edition().shares(part) && !part.on_request;
+    let first = pages.iter().find(|(part, _)| is_anchor(part));
+    let mut anchor = first.map(|(_, page)| *page);
     let mut list = String::new();
-    for part in edition().course.parts.iter().filter(|part| !part.is_beyond()) {
-        let start = beside.with_file_name(format!("{}-", part.name.to_lowercase()));
-        let Some((path, text)) = tree.range(start.clone()..).next() else { continue };
-        let path = with_slashes(path).display().to_string();
-        if path.starts_with(&*with_slashes(&start).to_string_lossy()) {
-            let text = String::from_utf8_lossy(text);
+    for &(part, page) in &pages {
+        if is_anchor(part) {
+            anchor = Some(page);
+        }
+        if page == place || (!edition().shares(part) && anchor == Some(place)) {
+            let text = String::from_utf8_lossy(&tree[page]);
             let title = text.lines().next().unwrap_or_default().trim_start_matches("# ");
+            let path = with_slashes(page).display().to_string();
             list += &format!("- [{title}]({})\n", path.trim_start_matches("docs/"));
         }
     }
     list
+}
+
+/// Returns the page of a part that is in the same folder as another page.
+fn page_of<'t>(tree: &'t Tree, part: &Part, beside: &Path) -> Option<&'t Path> {
+    let start = beside.with_file_name(format!("{}-", part.name.to_lowercase()));
+    let (page, _) = tree.range(start.clone()..).next()?;
+    let start = with_slashes(&start);
+    with_slashes(page).to_string_lossy().starts_with(&*start.to_string_lossy()).then_some(page)
 }
 
 #[test]
