@@ -26,7 +26,7 @@ jobs:
       - uses: actions/checkout@v6
       - run: rustup toolchain install "$RUST" --profile minimal --component rustfmt,clippy
       - run: rustup toolchain install 1.88 --profile minimal
-      - name: Install the newest Rust that the README names
+      - name: Install the newest Rust that the manual names
         run: |
           rustup toolchain install 1.96 --profile minimal
           echo "RUST_NEWEST=$(dirname "$(rustup which --toolchain 1.96 cargo)")" >> "$GITHUB_ENV"
