@@ -53,7 +53,7 @@ impl Bench {
     }
 
     pub fn save(&self) -> Vec<&GitCommand> {
-        self.pages.section(SETUP, "Save your work")
+        self.pages.section(SETUP, "Commit your work")
     }
 
     pub fn undo(&self) -> Vec<&GitCommand> {

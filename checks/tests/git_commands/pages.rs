@@ -172,8 +172,8 @@ fn each_part_says_how_to_save_and_to_undo() {
     for page in sources().iter().filter(|source| is_page_of_part(source)) {
         let is_chinese = page.path.iter().any(|name| name == "zh");
         let anchors = match is_chinese {
-            true => ["保存你的工作", "撤销实验"],
-            false => ["save-your-work", "undo-an-experiment"],
+            true => ["提交你的工作", "撤销实验"],
+            false => ["commit-your-work", "undo-an-experiment"],
         };
         let text = course::section(&page.text, "experiments").join("\n");
         let links = anchors.map(|anchor| format!("(setup.md#{anchor})"));

@@ -328,7 +328,7 @@ pub fn keep(course: &Course, name: &str, workspace: &Path) -> Result<String, Com
     fs::create_dir_all(&folder).map_err(|error| cannot_write(&folder, &error))?;
     match File::create_new(&file).and_then(|mut file| file.write_all(&text)) {
         Ok(()) => Ok(format!(
-            "kept {path}; commit it with your code (docs/setup.md#save-your-work)\n\
+            "kept {path}; commit it with your code (docs/setup.md#commit-your-work)\n\
              {MAKE} sim-{part} plays it from now on, and {MAKE} sim TEST={name} plays it alone\n"
         )),
         Err(error) if error.kind() == ErrorKind::AlreadyExists => {

@@ -22,7 +22,7 @@ pub fn start(tree: &Path) -> Option<String> {
         false => !succeeds(tree, &["rev-parse"]) || succeeds(tree, &["check-ignore", "Cargo.toml"]),
     };
     if !is_ours {
-        let advice = "commit its files there (docs/setup.md#save-your-work)";
+        let advice = "commit its files there (docs/setup.md#commit-your-work)";
         return Some(format!("the workspace is in a repository of yours: {advice}"));
     }
     let problem = first_commit(tree).err()?;

@@ -25,8 +25,8 @@ pub(crate) fn add_release(course: &Course, order: &Order) -> Result<String, Prob
     if !uncommitted.is_empty() {
         return Err(Problem::Usage(format!(
             "{name} has uncommitted changes, which a release would publish, so nothing was \
-             changed. Remove these changes or commit them (docs/setup.md#save-your-work), and run \
-             the command again:\n{uncommitted}"
+             changed. Remove these changes or commit them (docs/setup.md#commit-your-work), and \
+             run the command again:\n{uncommitted}"
         )));
     }
     let release = |old: &OldTree| {
