@@ -1,4 +1,4 @@
-//! The steps that check what the README says about platforms and versions of Rust.
+//! The steps that check what docs/setup.md says about platforms and versions of Rust.
 
 use super::CheckRun;
 use super::programs::{lab, output, run};

@@ -80,7 +80,14 @@ fn verdict(output: &str) -> Vec<&str> {
         "error",
         "warning",
     ];
-    let is_finding = |line: &&str| FINDINGS.iter().any(|label| has_label(line, label));
+    let mut is_in_finding = false;
+    // A long headline continues on the following lines.
+    let is_finding = |line: &&str| {
+        if begins_entry(line) {
+            is_in_finding = FINDINGS.iter().any(|label| has_label(line, label));
+        }
+        is_in_finding
+    };
     let passes = output.lines().filter(|line| has_label(line, "PASS")).map(|_| "PASS");
     passes.chain(output.lines().filter(is_finding)).collect()
 }
@@ -294,8 +301,10 @@ fn a_verdict_changes_with_a_finding_but_not_with_the_number_of_passed_tests() {
     assert_eq!(passed, verdict("a FAIL in a sentence\nPASS  11 of 11 tests passed\n"));
     assert_ne!(passed, verdict("FAIL  9 of 10 tests passed\n"));
     assert_ne!(passed, verdict("PASS  10 of 10 tests passed\nwarning: a scenario fails\n"));
-    let failed = "TIMEOUT  a  17 times\nerror: deadlock\nFAIL  0 of 1 tests passed\n";
-    for (old, new) in [("TIMEOUT", "PANIC"), ("17", "2"), ("deadlock", "race")] {
+    let failed =
+        "TIMEOUT  a  17 times\nerror: deadlock\n  in S1\n --> a.rs:1\nFAIL  0 of 1 tests passed\n";
+    assert_eq!(verdict(failed), verdict(&failed.replace("a.rs:1", "a.rs:2")));
+    for (old, new) in [("TIMEOUT", "PANIC"), ("17", "2"), ("deadlock", "race"), ("S1", "S2")] {
         assert_ne!(verdict(failed), verdict(&failed.replace(old, new)), "{new}");
     }
 }
