@@ -19,6 +19,11 @@ pub fn plan(plan: &mut Plan) -> Result<(), String> {
         let is_of_editor = path.starts_with(".vscode") || path == Path::new(".devcontainer.json");
         let is_own_setting = is_of_editor && old.is_untouched(path) != Some(true);
         let is_owners = (is_filter || is_own_setting) && old.files.contains_key(path);
+        let is_newer = old.original(path) != plan.new.record.hashes.get(path);
+        if is_owners && is_own_setting && is_newer {
+            let what = "your own settings stay, although the newer version has others";
+            plan.note(Outcome::Kept, format!("{}: {what}", path.display()));
+        }
         if !is_owners && !in_student_crate(path) && path != Path::new(LOCK_FILE) {
             plan_file(plan, &scratch, path);
         }

@@ -114,7 +114,7 @@ fn an_editors_settings_are_upgraded_only_if_they_are_not_the_owners() {
             bench.tree.write(path, "mine\n");
             for text in ["third\n", "fourth\n"] {
                 bench.handout.write(path, text);
-                bench.upgrade(&[]);
+                bench.upgrade(&[&format!("kept       {path}")]);
                 assert_eq!(bench.tree.text(path), "mine\n");
             }
         }
