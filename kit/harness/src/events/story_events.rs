@@ -25,7 +25,7 @@ const NEWEST_BLOCKS: usize = 8;
 const BLOCK_BYTES: usize = 512 << 10;
 
 /// The memory of an event and its call without their texts, rounded up.
-const EVENT_BYTES: usize = 480;
+const EVENT_BYTES: usize = 504;
 
 /// This many events with lasting effects outlive their blocks.
 const MAX_LASTING: usize = 5_000;
