@@ -108,7 +108,10 @@ mod tests {
         for id in CauseId::ALL.iter().copied() {
             let Statement { observed, expected, .. } = stated(id, "S1 did this (limit 3)");
             assert_eq!(observed, "S1 did this (limit 3)", "{id:?}");
-            assert!(expected.is_some() || without_check.contains(&id.group()), "{id:?}");
+            assert!(
+                expected.is_some() || without_check.contains(&id.group()),
+                "say what {id:?} expects, in the function `expectation` of this file"
+            );
             let states_fault = !id.claims_a_property() && expected.as_deref() == Some(id.claim());
             assert!(!states_fault, "{id:?}");
         }

@@ -353,7 +353,7 @@ fn keys_and_values_may_begin_with_a_dash() {
 
 #[test]
 fn a_full_disk_at_the_start_has_the_exit_code_of_a_failed_save() {
-    let cluster = ServerProcesses::new(1);
+    let mut cluster = ServerProcesses::new(1);
     // The first start cannot write the journal. The second start finds a restored journal, and
     // cannot write `members.json`.
     for file in ["journal", "members.json"] {
@@ -364,6 +364,11 @@ fn a_full_disk_at_the_start_has_the_exit_code_of_a_failed_save() {
         let said = String::from_utf8_lossy(&output.stderr);
         assert!(output.status.code() == Some(74) && said.contains(file), "{said}");
         cluster.restore("kit-2026.2", "sample");
+        // A start with room converts the journal to the present format.
+        let server = cluster.start(0, &[]);
+        cluster.wait_for(&[0]);
+        cluster.kill(server);
+        std::fs::remove_file(cluster.data(0).join("members.json")).unwrap();
     }
 }
 

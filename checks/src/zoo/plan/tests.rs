@@ -94,7 +94,8 @@ fn tests_on_real_threads_failed_before_and_are_short() {
     let only_long = failures(&[("figure_8_2c", 10), ("snapshot_install_2d", 1)]);
     assert_eq!(real_tests(&course, part("2C"), &only_long), ["figure_8_2c"]);
     let of_part = real_tests(&course, part("beyond-2A"), &failures(&[]));
-    assert_eq!(of_part, ["initial_election_2a", "re_election_2a", "many_elections_2a"]);
+    assert_eq!(of_part.len(), REAL_TESTS);
+    assert!(of_part.iter().all(|test| part("2A").tests.iter().any(|own| own.name == *test)));
 }
 
 #[test]

@@ -29,7 +29,10 @@ fn all_settings() -> Simulation {
     let with = |all: Simulation, row: &crate::settings::Row| {
         let words = ["threads", "off", "1", "reliable", "steady"].into_iter();
         let mut values = words.flat_map(|word| row.read::<String>(word.as_ref()));
-        all.with(row.name(), &values.find(|value| !value.is_empty()).expect("one word fits"))
+        all.with(
+            row.name(),
+            &values.find(|value| !value.is_empty()).expect("add a valid value to `words`"),
+        )
     };
     crate::settings::OF_SIMULATION
         .iter()
@@ -104,7 +107,8 @@ fn a_process_is_not_asked_for_what_its_starter_was() {
     full().apply_to(&mut command);
     TestRequest::default().apply_to(&mut command);
     assert_eq!(command.get_envs().filter(|(_, value)| value.is_some()).count(), 0);
-    assert_eq!(command.get_envs().count(), 36, "inherited variables are removed");
+    let all = TestRequest::default().all_variables().count();
+    assert_eq!(command.get_envs().count(), all, "inherited variables are removed");
 }
 
 #[test]
@@ -136,7 +140,8 @@ fn a_seed_is_run_again_under_what_changes_it() {
     let again: Vec<_> = full().seed_affecting_variables().map(|(name, _)| name).collect();
     let limits = ["LAB_TIME_LIMIT", "LAB_MEMORY_MIB", "RULES"];
     let simulation = ["PREEMPT", "LATE", "REORDER", "NETWORK", "SLOW", "ALONE", "CLOCK"];
-    assert_eq!(again, [&limits[..], &simulation].concat());
+    assert!(again.starts_with(&[&limits[..], &simulation].concat()), "{again:?}");
+    assert!(!again.contains(&"BACKEND") && !again.contains(&"LAB_SEEDS"), "{again:?}");
 }
 
 #[test]

@@ -98,7 +98,7 @@ fn each_other_id_is_a_finding_a_mistake_or_a_fault() {
     let mut unknown = Used::in_sources().other_ids;
     unknown.retain(|id| !catalogue.has_finding(id) && catalogue.mistake(id).is_none());
     unknown.retain(|id| fault_ids().all(|fault| fault != id));
-    assert_eq!(unknown, BTreeSet::new());
+    assert!(unknown.is_empty(), "add {unknown:?} to `findings` in a file of the catalogue");
 }
 
 #[test]

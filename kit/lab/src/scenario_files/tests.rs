@@ -90,7 +90,9 @@ fn the_guide_lists_every_step() {
         let table = text.lines().skip_while(|line| *line != "<!-- actions -->");
         let rows = table.skip_while(|line| !line.starts_with("| `"));
         let steps = rows.map_while(|row| row.strip_prefix("| `")?.split('`').next());
-        assert_eq!(steps.collect::<Vec<_>>(), scenario::Step::TEMPLATES, "{page}");
+        let rule = "has only the actions of version 1; a later one belongs to the second table";
+        let steps = Vec::from_iter(steps);
+        assert_eq!(steps, scenario::Step::TEMPLATES, "the first table of {page} {rule}");
         for step in scenario::AnyStep::TEMPLATES {
             assert!(text.contains(&format!("| `{step}` |")), "{page} lacks `{step}`");
         }

@@ -115,6 +115,8 @@ fn an_invalid_scenario_of_the_part_leaves_the_result_unfinished() {
     fs::write(bench.file("scenarios/2A/typo"), "raftlab scenario 1\npart 2A\nstrat").unwrap();
     let tree = [("CARGO_MANIFEST_DIR", bench.directory.to_str().unwrap())];
     let ran = bench.run(&["test", "--mode=sim", "--scenarios", "2A"], &tree);
-    ran.exits(64).says("\nUNFINISHED  3 tests passed, but 1 scenario file could not be played\n");
+    let count = course::Course::load().parts_named("2A")[0].tests.len();
+    let verdict = format!("{count} tests passed, but 1 scenario file could not be played");
+    ran.exits(64).says(&format!("\nUNFINISHED  {verdict}\n"));
     assert!(ran.stderr.contains("error: scenarios/2A/typo:3: no action begins with `strat`"));
 }

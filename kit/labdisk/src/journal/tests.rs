@@ -218,9 +218,10 @@ fn a_file_that_is_no_journal_is_refused() {
         let refused = recover(Path::new(JOURNAL_FILE), file);
         assert!(matches!(refused, Err(OpenError::Damaged { .. })), "{refused:?}");
     }
-    let later =
-        recover(Path::new(JOURNAL_FILE), &title(&format!("{TITLE}\nformat 2\nsomething else")));
-    assert!(matches!(later, Err(OpenError::LaterFormat { format: 2, .. })), "{later:?}");
+    const NEXT: u32 = FORMAT + 1;
+    let file = title(&format!("{TITLE}\nformat {NEXT}\nsomething else"));
+    let later = recover(Path::new(JOURNAL_FILE), &file);
+    assert!(matches!(later, Err(OpenError::LaterFormat { format: NEXT, .. })), "{later:?}");
 }
 
 /// How a process ends.

@@ -6,13 +6,17 @@ use crate::grade::results::class_table::to_csv;
 use crate::grade::results::sheet::{Grade, NoResults};
 use crate::grade::rules::GradingRules;
 use base64::prelude::{BASE64_STANDARD, Engine};
-use course::Course;
+use course::{Course, Test};
 use serde_json::Value;
 
 /// Returns the result in `classroom.txt`.
 fn for_classroom(grade: &Grade) -> Value {
     let result = BASE64_STANDARD.decode(to_classroom(grade)).expect("the result is base64");
     serde_json::from_slice(&result).expect("the result is JSON")
+}
+
+fn tests_of_2a() -> Vec<Test> {
+    Course::load().parts_named("2A")[0].tests.clone()
 }
 
 fn refused() -> Grade {
@@ -59,7 +63,9 @@ fn markdown_and_xml_hold_any_text() {
     assert_eq!(escape_table_cell(error), error);
     assert_eq!(escape_table_cell("`Vec<u8>` | `u8`"), "`` `Vec<u8>` \\| `u8` ``");
     let xml = to_junit(&refused()).expect("the report can be written");
-    assert!(xml.contains("<testsuite name=\"2A\" tests=\"3\"") && xml.contains("failures=\"3\""));
+    let count = tests_of_2a().len();
+    assert!(xml.contains(&format!("<testsuite name=\"2A\" tests=\"{count}\"")), "{xml}");
+    assert!(xml.contains(&format!("failures=\"{count}\"")), "{xml}");
     assert!(xml.contains("&lt;b&gt;") && !xml.contains("<b>"), "{xml}");
     // GitLab shows `classname` as the suite, and the text of the `failure` element.
     let case = "<testcase name=\"initial_election_2a\" classname=\"2A\">";
@@ -73,11 +79,13 @@ fn gradescope_and_classroom_have_a_score_for_each_test() {
     let formats = ["output_format", "test_output_format"].map(|it| &gradescope[it]);
     assert_eq!(formats, ["text", "text"]);
     let test = &gradescope["tests"][0];
-    assert_eq!(test["name"], "Test (2A): initial election");
-    assert_eq!((&test["max_score"], &test["status"]), (&30.0.into(), &"failed".into()));
+    let tests = tests_of_2a();
+    assert_eq!(test["name"], format!("Test (2A): {}", tests[0].title));
+    assert_eq!(test["max_score"], f64::from(tests[0].points));
+    assert_eq!(test["status"], "failed");
     let classroom = for_classroom(&refused());
     assert_eq!((&classroom["version"], &classroom["max_score"]), (&1.into(), &100.0.into()));
-    assert_eq!(classroom["tests"].as_array().map(Vec::len), Some(3));
+    assert_eq!(classroom["tests"].as_array().map(Vec::len), Some(tests.len()));
 }
 
 #[test]
