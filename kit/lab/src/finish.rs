@@ -89,7 +89,7 @@ fn finish_part(
     print(&solution::where_to_compare(part));
     if tracked::is_in_tree() && root().ancestors().any(|folder| folder.join(".git").exists()) {
         print(&format!(
-            "git   commit your code and {} (docs/setup.md#commit-your-work)\n",
+            "note  commit your code and {} (docs/setup.md#commit-your-work)\n",
             tracked::FILE
         ));
     }
