@@ -39,7 +39,7 @@ const STYLE: &str = concat!(
 );
 
 /// Each script comes after those that it needs.
-const SCRIPTS: [&str; 25] = [
+const SCRIPTS: [&str; 24] = [
     include_str!("page/data.js"),
     include_str!("page/past.js"),
     include_str!("page/rows.js"),
@@ -60,12 +60,14 @@ const SCRIPTS: [&str; 25] = [
     include_str!("page/film.js"),
     include_str!("page/ring.js"),
     include_str!("page/player.js"),
-    include_str!("page/history.js"),
     include_str!("page/view.js"),
     include_str!("page/keys.js"),
     include_str!("page/controls.js"),
     include_str!("page/main.js"),
 ];
+
+/// Only a page with a history needs this script.
+const HISTORY_SCRIPT: &str = include_str!("page/history.js");
 
 /// Only a page with two runs needs this script.
 const BESIDE_SCRIPT: &str = include_str!("page/beside.js");
@@ -95,17 +97,28 @@ pub fn page(title: &str, data: &Data<'_>) -> String {
     let style = [STYLE, groups_style, service_style].concat();
     let [first @ .., start] = SCRIPTS;
     let beside = if data.runs.len() > 1 { BESIDE_SCRIPT } else { "" };
-    let scripts = first.concat() + beside + groups_script + service_script + lesson_script + start;
+    let history = if data.history.is_some() { HISTORY_SCRIPT } else { "" };
+    let optional = [history, beside, groups_script, service_script, lesson_script];
+    let scripts = first.concat() + &optional.concat() + start;
     // The data's element would end at the first `</script`, and `<!--` changes how it is parsed. A
     // string may contain either, so each `<` is escaped, which does not change the JSON value.
-    HTML.replace("<!-- title -->", &title.replace('&', "&amp;").replace('<', "&lt;"))
+    compact(HTML)
+        .replace("<!-- title -->", &title.replace('&', "&amp;").replace('<', "&lt;"))
         .replace("<!-- style -->", &compact(&style))
         .replace("<!-- scripts -->", &compact(&scripts))
         .replace("<!-- data -->", &json.replace('<', "\\u003c"))
 }
 
-/// Removes the indentation and the lines of comments, which are a quarter of the scripts.
+/// Removes the indentation, the lines of comments, and the line breaks that separate nothing.
+/// Together they are a quarter of the scripts.
 fn compact(script: &str) -> String {
     let is_code = |line: &&str| !["//", "/*", "*"].iter().any(|start| line.starts_with(start));
-    script.split_inclusive('\n').map(str::trim_start).filter(is_code).collect()
+    let lines = script.split_inclusive('\n').map(str::trim_start).filter(is_code);
+    lines.map(without_needless_break).collect()
+}
+
+fn without_needless_break(line: &str) -> &str {
+    // A comment at the end of a line needs the break.
+    let is_closed = line.trim_end().ends_with(['{', ';', ',']) && !line.contains("//");
+    if is_closed { line.trim_end() } else { line }
 }
