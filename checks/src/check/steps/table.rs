@@ -146,7 +146,7 @@ pub const STEPS: &[Step] = described! {
     /// Per edition and part: a scripted learner completes it in the watch. The earlier parts come
     /// from the reference.
     sweep("loop", Handout, learner_loop::follow).each(learner_loop::all_parts),
-    /// The same, with earlier parts that are made of answers. `make finish` must then pass.
+    /// A scripted learner pastes the answers of the earlier parts too. `make finish` must pass.
     sweep("answers", Alone, learner_loop::follow_and_finish).each(learner_loop::all_parts),
     /// In a new workspace, the watch reacts without waiting for the build in the background, and
     /// that build finishes.

@@ -94,8 +94,10 @@ fn tests_on_real_threads_failed_before_and_are_short() {
     let only_long = failures(&[("figure_8_2c", 10), ("snapshot_install_2d", 1)]);
     assert_eq!(real_tests(&course, part("2C"), &only_long), ["figure_8_2c"]);
     let of_part = real_tests(&course, part("beyond-2A"), &failures(&[]));
-    assert_eq!(of_part.len(), REAL_TESTS);
-    assert!(of_part.iter().all(|test| part("2A").tests.iter().any(|own| own.name == *test)));
+    let mut shortest = part("2A").tests.clone();
+    shortest.sort_by_key(|test| test.seconds);
+    let shortest = Vec::from_iter(shortest.into_iter().take(REAL_TESTS).map(|test| test.name));
+    assert_eq!(of_part, shortest);
 }
 
 #[test]

@@ -140,8 +140,10 @@ fn a_seed_is_run_again_under_what_changes_it() {
     let again: Vec<_> = full().seed_affecting_variables().map(|(name, _)| name).collect();
     let limits = ["LAB_TIME_LIMIT", "LAB_MEMORY_MIB", "RULES"];
     let simulation = ["PREEMPT", "LATE", "REORDER", "NETWORK", "SLOW", "ALONE", "CLOCK"];
-    assert!(again.starts_with(&[&limits[..], &simulation].concat()), "{again:?}");
-    assert!(!again.contains(&"BACKEND") && !again.contains(&"LAB_SEEDS"), "{again:?}");
+    let rows = crate::settings::OF_SIMULATION.iter().map(|row| row.name());
+    let later = Vec::from_iter(rows.skip_while(|name| *name != "CLOCK").skip(1));
+    let later = Vec::from_iter(later.into_iter().filter(|name| again.contains(name)));
+    assert_eq!(again, [&limits[..], &simulation, &later].concat());
 }
 
 #[test]

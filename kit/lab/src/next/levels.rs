@@ -167,3 +167,10 @@ fn finishes() -> String {
 fn continues() -> String {
     say!("continues the second look", "继续做复查")
 }
+
+#[test]
+fn a_pass_without_a_look_at_the_present_code_must_be_repeated() {
+    let advice = after_graded_tests(course::Course::load().parts_named("2A")[0], None);
+    let expected = "next  test your present code with the graded tests and the second look of 2A";
+    assert!(advice.starts_with(expected) && advice.contains("make test-2A"), "{advice}");
+}
