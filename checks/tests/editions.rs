@@ -56,6 +56,7 @@ fn check_table(edition: &Edition, tree: &Path, is_bare: bool) {
 }
 
 /// The book lists each part once, in the order of the course. A part on request comes later.
+/// The introduction to Raft directly precedes leader election.
 fn check_order_of_book(edition: &Edition, tree: &Path) {
     let summary = std::fs::read_to_string(tree.join("docs/SUMMARY.md")).unwrap();
     let parts = edition.course.parts.iter().filter(|part| !part.is_beyond());
@@ -67,6 +68,9 @@ fn check_order_of_book(edition: &Edition, tree: &Path) {
             summary.find(&link)
         };
         assert!(usual.iter().map(place).is_sorted(), "{summary}");
+        let mut from_raft =
+            summary.lines().skip_while(|it| !it.contains(&format!("({folder}raft.md")));
+        assert!(from_raft.nth(1).unwrap().ends_with("-leader-election.md)"), "{summary}");
         let reading = summary.find(&format!("]({folder}debugging-by-seed.md)"));
         assert!(optional.iter().all(|part| place(part) > reading), "{summary}");
     }

@@ -7,6 +7,8 @@ use std::mem;
 use std::path::{Path, PathBuf};
 
 const SUMMARY: &str = "docs/SUMMARY.md";
+/// The page that precedes the first shared part.
+const INTRODUCTION: &str = "raft.md";
 const SCENARIO_HEADER: &str = "raftlab scenario 1";
 const REPORT_HEADING: &str = "scenario of part";
 
@@ -102,6 +104,10 @@ fn summary_of(tree: &Tree, summary: &str) -> String {
                 kept.extend(counterpart(&page).map(|page| list_of_parts(tree, &page)));
             }
             Some(page) if !tree.contains_key(&page) => {}
+            Some(page) if !edition().is_main() && page.ends_with(INTRODUCTION) => {
+                kept += &list_of_parts(tree, &page);
+                kept += line;
+            }
             _ => kept += line,
         }
     }
@@ -129,22 +135,23 @@ fn without_empty_sections(summary: &str) -> String {
     kept.map(|(_, section)| section).collect::<Vec<_>>().join("\n# ")
 }
 
-/// Lists the page of a shared part, and those of the edition's own parts that belong beside it.
+/// Lists the parts that belong to a page of the main edition's summary.
 ///
-/// An own part follows the previous shared part, or precedes the first one. A part that learners
-/// must choose has its place at the end of the book, so no other part joins it.
+/// An edition's own part follows the previous shared part. If there is none, it precedes the
+/// introduction to Raft. A part that learners must choose has its place at the end of the book, so
+/// no other part joins it.
 fn list_of_parts(tree: &Tree, place: &Path) -> String {
     let parts = edition().course.parts.iter().filter(|part| !part.is_beyond());
     let pages = Vec::from_iter(parts.filter_map(|part| Some((part, page_of(tree, part, place)?))));
     let is_anchor = |part: &Part| edition().shares(part) && !part.on_request;
-    let first = pages.iter().find(|(part, _)| is_anchor(part));
-    let mut anchor = first.map(|(_, page)| *page);
+    let introduction = place.with_file_name(INTRODUCTION);
+    let mut anchor = introduction.as_path();
     let mut list = String::new();
     for &(part, page) in &pages {
         if is_anchor(part) {
-            anchor = Some(page);
+            anchor = page;
         }
-        if page == place || (!edition().shares(part) && anchor == Some(place)) {
+        if page == place || (!edition().shares(part) && anchor == place) {
             let text = String::from_utf8_lossy(&tree[page]);
             let title = text.lines().next().unwrap_or_default().trim_start_matches("# ");
             let path = with_slashes(page).display().to_string();
