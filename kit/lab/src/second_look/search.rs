@@ -161,24 +161,32 @@ impl Search {
         let deadline = *deadline.get_or_insert_with(|| Instant::now() + MAX_TIME_OF_STAGE);
         let deadline = self.has_deadline.then_some(deadline);
         let is_overdue = || deadline.is_some_and(|deadline| Instant::now() > deadline);
-        RunLoop::new(session, &built, deadline).run(&mut results, &mut |_, _| {
-            if is_overdue() {
-                supervisor.stop();
+        // A failure stops the other workers, which may have had lower seeds. Those are played
+        // afterwards, so that the finding does not depend on which worker was fastest.
+        let mut end = u64::MAX;
+        loop {
+            let known = reported(&results).count();
+            RunLoop::new(session, &built, deadline).before(end).run(&mut results, &mut |_, _| {
+                if is_overdue() {
+                    supervisor.stop();
+                }
+            });
+            supervisor.resume();
+            let has_new_failure = reported(&results).count() > known;
+            match first_reported(&results) {
+                Some((_, run)) if has_new_failure && !self.is_cancelled() => end = run.seed + 1,
+                _ => break,
             }
-        });
+        }
         let was_overdue = is_overdue();
-        supervisor.resume();
         for test in &results.tests {
             let passed = look.passed.entry(test.name.clone()).or_default();
             for run in test.runs.iter().filter(|run| run.verdict == RunVerdict::Pass) {
                 passed.add(run.seed..run.seed + 1);
             }
         }
-        let first = results.tests.iter().find_map(|test| {
-            let reported = test.runs.iter().filter(|run| run.is_reported());
-            Some((test.selected(), reported.min_by_key(|run| run.seed)?))
-        });
-        if let Some((selected, run)) = first {
+        if let Some((test, run)) = first_reported(&results) {
+            let selected = test.selected();
             return Ok(self.examine(&Inquiry { session, built: &built, selected }, run, look));
         }
         let lacks_seeds =
@@ -225,6 +233,19 @@ impl Search {
         look.failed_run = Some(FailedRun { diagnosis, again, files: run.files });
         None
     }
+}
+
+/// Returns the runs that have not passed, each with its test, in the order of the tests.
+fn reported<'r, 'c>(
+    results: &'r Results<'c>,
+) -> impl Iterator<Item = (&'r TestResults<'c>, &'r Run)> {
+    let runs = results.tests.iter().flat_map(|test| test.runs.iter().map(move |run| (test, run)));
+    runs.filter(|(_, run)| run.is_reported())
+}
+
+/// Returns the reported run with the lowest seed. If several tests have one, the first test wins.
+fn first_reported<'r, 'c>(results: &'r Results<'c>) -> Option<(&'r TestResults<'c>, &'r Run)> {
+    reported(results).min_by_key(|(_, run)| run.seed)
 }
 
 /// Whether a failure is due neither to chance, nor to a `static` that an earlier seed has changed.
