@@ -15,7 +15,7 @@ use course::{Answer, Course, MAKE, Part, Piece, Solutions, root};
 use explain::Language;
 use labos::files::with_slashes;
 use restrictions::{Declared, Originals, Scope, Source};
-use restrictions::{imports, items, library, with_lines_at_task};
+use restrictions::{imports, items, library, tasks_in, with_lines_at_task};
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -102,6 +102,7 @@ fn describe(answer: &Answer, sources: &Sources) -> String {
     let mut whole_items = Vec::new();
     for piece in &answer.pieces {
         let Some(name) = &piece.at_task_in else {
+            text += &tasks_to_keep(piece, &answer.part, sources);
             whole_items.push(piece.clone());
             continue;
         };
@@ -130,6 +131,26 @@ fn describe(answer: &Answer, sources: &Sources) -> String {
         text += &format!(" Add it, or use your own names:\n{}", quoted(blocks(of_file).trim_end()));
     }
     text + "\n" + &sections(&whole_items)
+}
+
+/// Names the TODO comments of other parts in the learner's items that a piece replaces.
+fn tasks_to_keep(piece: &Piece, part: &str, sources: &Sources) -> String {
+    let file = Path::new(&piece.file);
+    let Some(source) = sources.get(file) else { return String::new() };
+    let new_items = items(&piece.in_block()).unwrap_or_default();
+    let mut replaced = items(&source.text).unwrap_or_default();
+    replaced.retain(|own| new_items.iter().any(|item| item.is_version_of(own)));
+    let mut tasks = tasks_in(file, &source.text, &source.tokens);
+    tasks.retain(|task| task.is_comment && task.part != part);
+    let mut text = String::new();
+    for task in tasks {
+        if let Some(own) = replaced.iter().find(|own| own.lines.contains(&(task.line - 1))) {
+            let place = format!("{}:{}", piece.file, task.line);
+            let name = own.full_name();
+            text += &comment(&format!("Keep the TODO of {} in your {name} ({place}).", task.part));
+        }
+    }
+    text
 }
 
 /// Shows where the lines of a piece belong, if the learner's item has lost its TODO comment.

@@ -76,6 +76,19 @@ fn an_older_source_is_told_what_the_answer_assumes() {
 }
 
 #[test]
+fn the_learner_is_told_to_keep_the_tasks_of_other_parts() {
+    let answer =
+        Answer { part: "2A".into(), pieces: vec![piece("fn send() {}")], ..Answer::default() };
+    let own = TASK.replace("2C", "2A");
+    let source =
+        format!("fn send() {{\n    {own}\n    {TASK}\n}}\nfn other() {{\n    {TASK}\n}}\n");
+    let text = shown_to(&answer, &source, "");
+    assert!(text.contains("// Keep the TODO of 2C in your send (raft/src/a.rs:3).\n"), "{text}");
+    assert_eq!(text.matches("Keep").count(), 1, "{text}");
+    assert!(!shown_to(&answer, &source.replacen(TASK, "", 1), "").contains("Keep"));
+}
+
+#[test]
 fn a_given_import_is_shown_if_the_learner_has_deleted_it() {
     let answer = Answer {
         pieces: vec![piece("fn send(to: Servers) {}")],
