@@ -56,9 +56,8 @@ pub fn latest() -> Result<PathBuf, CommandError> {
             "最近一份诊断针对的是 {part} 第 {number} 步的单元测试，它没有保留运行。请试试 {MAKE} hint"
         )));
     }
-    let nothing = course::translated(&format!(
-        "there is no failure to show: run tests first, as in {MAKE} sim-2A"
-    ));
+    let nothing =
+        String::from("there is no failure to show: repeat this command after a test has failed");
     if latest.exists() { Ok(latest) } else { Err(nothing.into()) }
 }
 

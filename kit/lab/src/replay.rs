@@ -57,10 +57,10 @@ fn usage_error() -> CommandError {
 }
 
 fn no_failure_error() -> CommandError {
-    CommandError::from(course::translated(&format!(
-        "no failure has been recorded yet: run tests first, as in {MAKE} sim-2A, or name a test \
-         and its seed, as in {MAKE} replay TEST=figure_8_2c SEED=417"
-    )))
+    CommandError::from(format!(
+        "no failure has been recorded yet: repeat this command after a test has failed, or name a \
+         test and its seed, as in {MAKE} replay TEST=name SEED=417"
+    ))
 }
 
 pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit, CommandError> {
