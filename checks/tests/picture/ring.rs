@@ -112,7 +112,7 @@ fn a_scenario_opens_at_its_start_and_plays_with_its_captions() {
     let Some((_, mut browser)) = played("film", "paper-figure-8") else { return };
     assert_eq!(browser.text("document.title"), "paper-figure-8, seed 0");
     let top = all(&mut browser, "h1, .line", "it.textContent");
-    assert!(top[0].contains("Either the rule is still in your code, or"), "{top:?}");
+    assert!(top[0].contains("either the rule is still in your code, or"), "{top:?}");
     assert!(top[1].starts_with("Figure 8 and"), "{top:?}");
     assert!(all(&mut browser, "#event .text", "it.textContent")[0].starts_with("action 1: "));
     assert_eq!(browser.number("page.player.playing"), 0.0);

@@ -6,7 +6,6 @@ use crate::language::{language_of_user, say};
 use crate::position::{Need, Position, Steps, note_on_own_threads};
 use crate::report::color::Colors;
 use crate::report::diagnosis::Diagnosis;
-use crate::report::screen::Screen;
 use crate::report::{failed_step, terminal};
 use crate::run::unit_tests::UnitFailure;
 use crate::steps::{Verdict, judged_by};
@@ -173,5 +172,5 @@ pub fn tasks(tasks: &[Task]) -> String {
 /// Returns the diagnosis of a step test. A learner who sees it is offered the hints anyway.
 pub fn describe_failure(part: &Part, number: usize, failure: &UnitFailure) -> String {
     let diagnosis = Diagnosis { next: None, ..failed_step::diagnose(&part.name, number, failure) };
-    diagnosis.draw(Colors::for_stdout(), Screen::new(terminal::width().min(100), None))
+    diagnosis.draw(Colors::for_stdout(), terminal::screen_up_to(100))
 }

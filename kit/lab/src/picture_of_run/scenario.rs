@@ -7,7 +7,7 @@ use crate::language::say;
 use crate::report::color::Colors;
 use crate::report::diagnosis::{Diagnosis, Label, Section, draw_sections};
 use crate::report::failure::rest_of_message;
-use crate::report::screen::Screen;
+use crate::report::terminal;
 use crate::run::origin::Origin;
 use crate::step_notes;
 use course::{CauseId, Course, Run, Statement, root};
@@ -32,7 +32,7 @@ pub fn complete(
             let mut printed = diagnosis.clone();
             // The terminal would show these lines as they are now.
             printed.quotes.retain(|_| origin.has_same_code);
-            summary = printed.draw(Colors::plain(), Screen::new(WIDTH, None));
+            summary = printed.draw(Colors::plain(), terminal::screen_up_to(WIDTH));
             Some(diagnosis)
         }
         None if picture.commentary.is_lesson => {
@@ -52,9 +52,9 @@ pub fn complete(
 
 fn no_harm(picture: &Picture) -> Diagnosis {
     let mut outcome = Diagnosis::new(say!(
-        "Nothing went wrong in this run. Either the rule is still in your code, or the scenario's \
-         faults do not affect your design with this seed.",
-        "这次运行没有出任何问题。要么这条规则还在你的代码里，\
+        "Nothing went wrong in this run. If you expected harm, either the rule is still in your \
+         code, or the scenario's faults do not affect your design with this seed.",
+        "这次运行没有出任何问题。如果你本以为会出错，那么要么这条规则还在你的代码里，\
          要么在这个种子下，场景里的故障对你的设计没有影响。"
     ));
     outcome.sections.extend(picture.commentary.comments.first().map(Section::new));

@@ -34,7 +34,7 @@ pub use cause::{add_wrong_step, rest_of_message};
 const MAX_HEADING_WIDTH: usize = 100;
 
 /// No sentence of a grade is wrapped, so that the grader finds each seed and path in one piece.
-const SCREEN_OF_GRADE: Screen = Screen { width: 4000, height: 60 };
+const SCREEN_OF_GRADE: Screen = Screen { width: 4000, height: 60, wraps_at: None };
 
 /// A run that did not pass, with the other tests that failed for the same reason.
 #[derive(Debug, Clone, Copy)]

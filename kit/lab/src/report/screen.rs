@@ -11,12 +11,15 @@ pub struct Screen {
     pub width: usize,
     /// The number of rows that the output may use.
     pub height: usize,
+    /// The width at which a terminal wraps the text, or `None` for a file or a pipe.
+    pub wraps_at: Option<usize>,
 }
 
 impl Screen {
-    /// Returns the screen of a terminal of this size. A file or a pipe has no height.
+    /// Returns a screen of this size that is not known to be a terminal.
     pub fn new(width: usize, height: Option<usize>) -> Screen {
-        Screen { width, height: height.unwrap_or(usize::MAX).saturating_sub(ROWS_AFTER_OUTPUT) }
+        let height = height.unwrap_or(usize::MAX).saturating_sub(ROWS_AFTER_OUTPUT);
+        Screen { width, height, wraps_at: None }
     }
 
     /// Counts the rows that a text takes. The terminal wraps long lines. Colors take no space.

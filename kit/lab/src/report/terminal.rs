@@ -28,14 +28,22 @@ fn known_width() -> Option<usize> {
 /// The screen for a failure and its summary. A large terminal or a file gets no more rows.
 pub fn screen_of_failure() -> Screen {
     let usual = Screen::new(known_width().unwrap_or(FAILURE_COLUMNS), Some(FAILURE_ROWS));
-    Screen { height: usual.height.min(screen().height), ..usual }
+    let screen = screen();
+    Screen { width: usual.width, height: usual.height.min(screen.height), ..screen }
+}
+
+/// The screen for a text that may scroll, and that should not be wider than this.
+pub fn screen_up_to(most: usize) -> Screen {
+    Screen { wraps_at: screen().wraps_at, ..Screen::new(width().min(most), None) }
 }
 
 /// The screen of the standard output. Its height comes from `LINES` or the terminal.
 pub fn screen() -> Screen {
     let asked = env::var("LINES").ok().and_then(|height| height.parse().ok());
     let terminal = || size().map(|size| size.rows);
-    Screen::new(width(), asked.or_else(terminal).filter(|height| *height > 0))
+    let height = asked.or_else(terminal).filter(|height| *height > 0);
+    let wraps_at = known_width().filter(|_| stdout().is_terminal() && enable_escape_codes());
+    Screen { wraps_at, ..Screen::new(width(), height) }
 }
 
 /// Reads keys as they are pressed, without showing them, until this value is dropped.

@@ -8,8 +8,6 @@ use annotate_snippets::{
     Annotation, AnnotationKind, Element, Group, Level, Origin, Renderer, Snippet,
 };
 use course::sorted;
-use labos::terminal::enable_escape_codes;
-use std::io::{IsTerminal, stdout};
 use textwrap::core::display_width;
 
 /// A longer text is truncated. Only the values of a solution make one that long.
@@ -38,7 +36,7 @@ impl Diagnosis {
     /// quote and the commands.
     pub fn draw(&self, colors: Colors, screen: Screen) -> String {
         let fits = |text: &str| screen.rows(text) <= screen.height;
-        let compact = |shown| without_rows_of("|", &self.text(shown, colors, screen.width));
+        let compact = |shown| without_rows_of("|", &self.text(shown, colors, screen));
         // A race or a deadlock makes no sense with only one of its two lines.
         let quotes = if self.has_cause() { 2 } else { 1 };
         let mut shown = Shown { quotes, ..Shown::default() };
@@ -54,13 +52,14 @@ impl Diagnosis {
                 }
             }
         }
-        let spacious = self.text(shown, colors, screen.width);
+        let spacious = self.text(shown, colors, screen);
         if fits(&spacious) && !self.quotes.is_empty() { spacious } else { compact(shown) }
     }
 
-    fn text(&self, shown: Shown, colors: Colors, width: usize) -> String {
+    fn text(&self, shown: Shown, colors: Colors, screen: Screen) -> String {
+        let width = screen.width;
         let level = if self.is_warning { Level::WARNING } else { Level::ERROR };
-        let headline = headline(&self.headline, self.is_warning, width);
+        let headline = headline(&self.headline, self.is_warning, screen);
         let mut group = Group::with_title(level.primary_title(headline));
         let quotes = &self.quotes[..shown.quotes.min(self.quotes.len())];
         group = group.elements(snippets(quotes));
@@ -110,14 +109,12 @@ pub fn draw_sections(sections: &[Section], width: usize) -> String {
 
 /// Editors expect the location on the line after the headline, so the headline is one line. In a
 /// terminal, spaces fill each row, so that the terminal wraps it between words.
-fn headline(text: &str, is_warning: bool, width: usize) -> String {
+fn headline(text: &str, is_warning: bool, screen: Screen) -> String {
     let text = printable(text);
-    if !stdout().is_terminal() || !enable_escape_codes() {
-        return text;
-    }
+    let Some(wraps_at) = screen.wraps_at else { return text };
     let indent = " ".repeat(if is_warning { "warning: ".len() } else { "error: ".len() });
-    let rows = wrapped(&text, width, [&indent, &indent]);
-    let filled = |row: &String| padded(row, display_width(row).next_multiple_of(width));
+    let rows = wrapped(&text, screen.width, [&indent, &indent]);
+    let filled = |row: &String| padded(row, display_width(row).next_multiple_of(wraps_at));
     rows.iter().map(filled).collect::<String>().trim().to_owned()
 }
 
@@ -229,4 +226,13 @@ impl Reason {
             Reason::Harm => "harm",
         }
     }
+}
+
+#[test]
+fn a_headline_is_filled_only_for_a_terminal_and_to_its_width() {
+    let file = Screen::new(20, None);
+    assert_eq!(headline("the first and the second", false, file), "the first and the second");
+    let terminal = Screen { wraps_at: Some(30), ..file };
+    let line = format!("error: {}", headline("the first and the second", false, terminal));
+    assert_eq!(line, format!("{:30}       the second", "error: the first and"));
 }

@@ -10,7 +10,7 @@ use proptest::test_runner::RngSeed;
 const ELECTION: &str = "raft/src/election.rs";
 
 fn drawn(diagnosis: &Diagnosis, height: usize) -> String {
-    diagnosis.draw(Colors::plain(), Screen { width: 80, height })
+    diagnosis.draw(Colors::plain(), Screen { width: 80, height, wraps_at: None })
 }
 
 fn line_in(text: &str, number: usize) -> SourceLine {
@@ -129,7 +129,7 @@ proptest! {
         diagnosis.sections.push(Section::new(&texts[0]).with_lines(&texts));
         texts.iter().for_each(|text| diagnosis.remark(Label::Note, text));
         diagnosis.again = Some(String::from("make replay TEST=a_test SEED=1"));
-        let screen = Screen { width, height };
+        let screen = Screen { width, height, wraps_at: None };
         let text = diagnosis.draw(Colors::plain(), screen);
         prop_assert!(screen.rows(&text) <= height, "{}", text);
         prop_assert!(!text.contains('\x1b'), "{}", text);

@@ -58,7 +58,8 @@ fn explained(run: Run, findings: Vec<Finding>, scene: Option<Scene>) -> Explanat
 }
 
 fn drawn(explanation: &Explanation, step: Option<&FailedStep>) -> String {
-    cause::diagnose(explanation, step).draw(Colors::plain(), Screen { width: 80, height: 18 })
+    cause::diagnose(explanation, step)
+        .draw(Colors::plain(), Screen { width: 80, height: 18, wraps_at: None })
 }
 
 fn wrong_step() -> Finding {
