@@ -15,7 +15,8 @@ use crate::sim::world_rules::RunPurpose;
 ///
 /// If `body` owns something, such as an `Arc`, each seed runs in this process. Otherwise, each seed
 /// first runs in its own copy of the process, which gives the verdict. Then all seeds run in one
-/// copy and, if they pass there too, in this process, so that they leave their results in statics.
+/// copy, without late threads. If they pass there too, they run in this process, so that they leave
+/// their results in statics.
 ///
 /// In this process, a `OnceLock` or `LazyLock` starts afresh in each run. When a run has passed,
 /// the threads that still sleep are unwound, so `unsafe` code must expect a panic from `sleep`.
