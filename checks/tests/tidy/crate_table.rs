@@ -23,7 +23,7 @@ fn wrong_rows(page: &Source, packages: &Packages) -> Vec<String> {
     for (line, row) in page.lines().filter(|(_, line)| line.starts_with(ROW)) {
         let name = row.split('`').nth(1).unwrap_or_default();
         if !expected.remove(name) {
-            let what = format!("there is no package `{name}`, or it has a row already");
+            let what = format!("remove this row: `{name}` is unknown or listed twice");
             findings.push(page.finding(line, what));
         }
     }
@@ -47,6 +47,6 @@ fn a_wrong_row_is_found_and_a_missing_one() {
     let raft = "| [`raft`](a) | |\n";
     assert_tidy(found(&format!("{labrt}{raft}")));
     assert_eq!(found(raft), ["kit/README.md:1: add a row for `labrt`"]);
-    let unknown = "kit/README.md:7: there is no package `sim`, or it has a row already";
+    let unknown = "kit/README.md:7: remove this row: `sim` is unknown or listed twice";
     assert_eq!(found(&format!("{labrt}{raft}| [`sim`](a) | |\n")), [unknown]);
 }
