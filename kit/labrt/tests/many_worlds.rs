@@ -3,7 +3,9 @@
 
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::fs;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::hint::black_box;
+use std::sync::Barrier;
+use std::sync::atomic::{AtomicBool, AtomicIsize, Ordering};
 
 use labrt::channel::unbounded;
 use labrt::sim::{Backend, Schedule, simulate};
@@ -12,8 +14,28 @@ use labrt::thread;
 use labrt::time::{Duration, Instant};
 use labrt::world::Options;
 
-/// The bytes that the whole process has allocated.
-static IN_USE: AtomicUsize = AtomicUsize::new(0);
+/// The bytes allocated minus the bytes freed, by all threads except the main thread.
+static IN_USE: AtomicIsize = AtomicIsize::new(0);
+
+static HAS_ALLOCATED: AtomicBool = AtomicBool::new(false);
+
+thread_local! {
+    /// The main thread is the first to allocate.
+    static IS_MAIN_THREAD: bool = !HAS_ALLOCATED.swap(true, Ordering::Relaxed);
+}
+
+/// Adds `bytes` to [`IN_USE`], unless the caller is the main thread. That thread belongs to Rust's
+/// test harness, and on a busy machine it may allocate in the middle of a measurement.
+fn count(bytes: isize) {
+    if !IS_MAIN_THREAD.with(|is_main| *is_main) {
+        IN_USE.fetch_add(bytes, Ordering::Relaxed);
+    }
+}
+
+/// Returns by how many bytes [`IN_USE`] has grown since it was `before`.
+fn grown_since(before: isize) -> usize {
+    usize::try_from(IN_USE.load(Ordering::Relaxed) - before).unwrap_or(0)
+}
 
 struct Counting;
 
@@ -23,13 +45,13 @@ static ALLOCATOR: Counting = Counting;
 // SAFETY: every call goes to the system's allocator unchanged.
 unsafe impl GlobalAlloc for Counting {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
-        IN_USE.fetch_add(layout.size(), Ordering::Relaxed);
+        count(layout.size().cast_signed());
         // SAFETY: the caller keeps the contract, which is the system's.
         unsafe { System.alloc(layout) }
     }
 
     unsafe fn dealloc(&self, pointer: *mut u8, layout: Layout) {
-        IN_USE.fetch_sub(layout.size(), Ordering::Relaxed);
+        count(-layout.size().cast_signed());
         // SAFETY: as above.
         unsafe { System.dealloc(pointer, layout) }
     }
@@ -81,7 +103,7 @@ fn flat(worlds: usize, backend: Backend, body: fn()) {
     run(worlds / 10);
     let (stacks, values) = (resident_mb(), IN_USE.load(Ordering::Relaxed));
     run(worlds);
-    let left = || IN_USE.load(Ordering::Relaxed).saturating_sub(values);
+    let left = || grown_since(values);
     // The last OS threads may still be ending.
     let limit = Instant::now() + Duration::from_secs(10);
     while left() >= worlds && Instant::now() < limit {
@@ -92,9 +114,37 @@ fn flat(worlds: usize, backend: Backend, body: fn()) {
     assert!(after < before + 4.0, "{worlds} worlds on {backend:?}: {before:.1} MB, {after:.1} MB");
 }
 
+/// Makes parking_lot's table of waiting threads reach its final size.
+///
+/// parking_lot allocates this table when a thread first waits for a lock, and never frees it. The
+/// table grows with the number of live threads that have waited. A world may contend with the
+/// watchdog for a lock at any time, so the table must have its final size before a measurement.
+fn grow_the_table_of_parking_lot() {
+    // More threads than this test ever has at once.
+    const THREADS: usize = 32;
+    let all_have_waited = Barrier::new(THREADS);
+    let wait = || {
+        let lock = parking_lot::Mutex::new(());
+        parking_lot::Condvar::new().wait_for(&mut lock.lock(), Duration::from_millis(1));
+        all_have_waited.wait();
+    };
+    std::thread::scope(|scope| {
+        let threads: Vec<_> = (0..THREADS).map(|_| scope.spawn(wait)).collect();
+        // Unlike the scope, `join` also waits until a thread has freed its thread-locals.
+        for thread in threads {
+            thread.join().unwrap();
+        }
+    });
+}
+
 /// A single test, so that no other one allocates memory at the same time.
 #[test]
 fn many_worlds_leave_nothing_behind() {
+    let before = IN_USE.load(Ordering::Relaxed);
+    let block = black_box(vec![0u8; 100]);
+    assert_eq!(grown_since(before), block.len(), "the allocator does not count the test's thread");
+
+    grow_the_table_of_parking_lot();
     flat(1_000, Backend::Coroutines, blocked);
     flat(100, Backend::Threads, blocked);
     flat(5_000, Backend::Coroutines, tiny);
