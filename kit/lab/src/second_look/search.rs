@@ -165,14 +165,14 @@ impl Search {
         // afterwards, so that the finding does not depend on which worker was fastest.
         let mut end = u64::MAX;
         loop {
-            let known = reported(&results).count();
+            let known = count_failures(&results);
             RunLoop::new(session, &built, deadline).before(end).run(&mut results, &mut |_, _| {
                 if is_overdue() {
                     supervisor.stop();
                 }
             });
             supervisor.resume();
-            let has_new_failure = reported(&results).count() > known;
+            let has_new_failure = count_failures(&results) > known;
             match first_reported(&results) {
                 Some((_, run)) if has_new_failure && !self.is_cancelled() => end = run.seed + 1,
                 _ => break,
@@ -241,6 +241,12 @@ fn reported<'r, 'c>(
 ) -> impl Iterator<Item = (&'r TestResults<'c>, &'r Run)> {
     let runs = results.tests.iter().flat_map(|test| test.runs.iter().map(move |run| (test, run)));
     runs.filter(|(_, run)| run.is_reported())
+}
+
+/// Counts the reported runs, except faults of the machine. Each round replays the seed of such a
+/// fault, so counting it could keep the loop running for ever.
+fn count_failures(results: &Results) -> usize {
+    reported(results).filter(|(_, run)| run.verdict.is_telling()).count()
 }
 
 /// Returns the reported run with the lowest seed. If several tests have one, the first test wins.
