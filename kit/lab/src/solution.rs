@@ -43,7 +43,10 @@ pub fn solution(course: &Course, place: &Place) -> Result<String, CommandError> 
         return Ok(format!("// This workspace has no answer for that step of {}.\n", part.name));
     }
     let sources = library(root(), part.student_crate(), Scope::All);
-    let mut text: String = answers.iter().map(|answer| describe(answer, &sources)).collect();
+    let names = course.parts.iter().map(|part| part.name.as_str());
+    let later_parts: Vec<&str> = names.skip_while(|name| *name != part.name).skip(1).collect();
+    let mut text: String =
+        answers.iter().map(|answer| describe(answer, &later_parts, &sources)).collect();
     if part.steps().is_empty() {
         text += &comment(
             "These answers assume the guided skeleton, which this workspace lacks. To see it, make \
@@ -96,13 +99,13 @@ fn read() -> Result<Solutions, String> {
 }
 
 /// Everything below a `// ---- FILE` line can be pasted into that file.
-fn describe(answer: &Answer, sources: &Sources) -> String {
+fn describe(answer: &Answer, later_parts: &[&str], sources: &Sources) -> String {
     let mut text = format!("// ==== {}, step {}\n", answer.part, answer.step);
     text += &comment(&answer.why);
     let mut whole_items = Vec::new();
     for piece in &answer.pieces {
         let Some(name) = &piece.at_task_in else {
-            text += &tasks_to_keep(piece, &answer.part, sources);
+            text += &tasks_to_keep(piece, later_parts, sources);
             whole_items.push(piece.clone());
             continue;
         };
@@ -133,15 +136,16 @@ fn describe(answer: &Answer, sources: &Sources) -> String {
     text + "\n" + &sections(&whole_items)
 }
 
-/// Names the TODO comments of other parts in the learner's items that a piece replaces.
-fn tasks_to_keep(piece: &Piece, part: &str, sources: &Sources) -> String {
+/// Names the TODO comments of later parts in the learner's items that a piece replaces. The piece
+/// already solves the tasks of earlier parts.
+fn tasks_to_keep(piece: &Piece, later_parts: &[&str], sources: &Sources) -> String {
     let file = Path::new(&piece.file);
     let Some(source) = sources.get(file) else { return String::new() };
     let new_items = items(&piece.in_block()).unwrap_or_default();
     let mut replaced = items(&source.text).unwrap_or_default();
     replaced.retain(|own| new_items.iter().any(|item| item.is_version_of(own)));
     let mut tasks = tasks_in(file, &source.text, &source.tokens);
-    tasks.retain(|task| task.is_comment && task.part != part);
+    tasks.retain(|task| task.is_comment && later_parts.contains(&task.part.as_str()));
     let mut text = String::new();
     for task in tasks {
         if let Some(own) = replaced.iter().find(|own| own.lines.contains(&(task.line - 1))) {

@@ -19,7 +19,7 @@ fn shown_to(answer: &Answer, a: &str, b: &str) -> String {
     for (name, text) in [("lib.rs", "mod a; mod b;"), ("a.rs", a), ("b.rs", b)] {
         fs::write(folder.join(name), text).expect("writable");
     }
-    describe(answer, &library(tree.path(), "raft", Scope::All))
+    describe(answer, &["2C", "2D"], &library(tree.path(), "raft", Scope::All))
 }
 
 fn shown(a: &str, b: &str) -> String {
@@ -76,12 +76,13 @@ fn an_older_source_is_told_what_the_answer_assumes() {
 }
 
 #[test]
-fn the_learner_is_told_to_keep_the_tasks_of_other_parts() {
+fn the_learner_is_told_to_keep_only_the_tasks_of_later_parts() {
     let answer =
-        Answer { part: "2A".into(), pieces: vec![piece("fn send() {}")], ..Answer::default() };
-    let own = TASK.replace("2C", "2A");
-    let source =
-        format!("fn send() {{\n    {own}\n    {TASK}\n}}\nfn other() {{\n    {TASK}\n}}\n");
+        Answer { part: "2B".into(), pieces: vec![piece("fn send() {}")], ..Answer::default() };
+    let earlier = TASK.replace("2C", "2A");
+    let own = TASK.replace("2C", "2B");
+    let send = format!("fn send() {{\n    {own}\n    {TASK}\n    {earlier}\n}}\n");
+    let source = format!("{send}fn other() {{\n    {TASK}\n}}\n");
     let text = shown_to(&answer, &source, "");
     assert!(text.contains("// Keep the TODO of 2C in your send (raft/src/a.rs:3).\n"), "{text}");
     assert_eq!(text.matches("Keep").count(), 1, "{text}");
