@@ -11,6 +11,7 @@ use crate::report::terminal;
 use crate::run::origin::Origin;
 use crate::step_notes;
 use course::{CauseId, Course, Run, Statement, root};
+use std::io::{IsTerminal, stderr};
 use viewer::Picture;
 
 const WIDTH: usize = 80;
@@ -32,7 +33,9 @@ pub fn complete(
             let mut printed = diagnosis.clone();
             // The terminal would show these lines as they are now.
             printed.quotes.retain(|_| origin.has_same_code);
-            summary = printed.draw(Colors::plain(), terminal::screen_up_to(WIDTH));
+            let mut screen = terminal::screen_up_to(WIDTH);
+            screen.wraps_at = screen.wraps_at.filter(|_| stderr().is_terminal());
+            summary = printed.draw(Colors::plain(), screen);
             Some(diagnosis)
         }
         None if picture.commentary.is_lesson => {
@@ -52,8 +55,8 @@ pub fn complete(
 
 fn no_harm(picture: &Picture) -> Diagnosis {
     let mut outcome = Diagnosis::new(say!(
-        "Nothing went wrong in this run. If you expected harm, either the rule is still in your \
-         code, or the scenario's faults do not affect your design with this seed.",
+        "Nothing went wrong in this run. If you expected a failure, either the rule is still in \
+         your code, or the scenario's faults do not affect your design with this seed.",
         "这次运行没有出任何问题。如果你本以为会出错，那么要么这条规则还在你的代码里，\
          要么在这个种子下，场景里的故障对你的设计没有影响。"
     ));
