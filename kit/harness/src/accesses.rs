@@ -38,11 +38,11 @@ pub(crate) struct Access {
     pub(crate) caller: Option<Box<(String, Backtrace)>>,
 }
 
-/// A thread has sent a message. If it then waits and receives one, that is the answer.
-#[derive(PartialEq)]
-enum Asker {
-    HasSent,
-    Waits,
+/// A thread has sent a message or released a lock. If it then waits and receives a message, that
+/// may be the answer.
+struct Asker {
+    has_sent: bool,
+    waits: bool,
 }
 
 #[derive(Default)]
@@ -60,7 +60,9 @@ pub(crate) struct Accesses {
     inboxes: SortedMap<u64, Object>,
     /// The state that each thread has shown last.
     shown: SortedMap<u64, State>,
-    /// The threads whose last access was a send, so that a wait may be for its answer.
+    /// The queue from which each thread has received last.
+    queues: SortedMap<u64, Object>,
+    /// The threads whose last access was a send or an unlock, so that a wait may be for its answer.
     askers: SortedMap<u64, Asker>,
     views: SortedMap<Object, Look>,
     /// The views whose locks are not known yet.
@@ -160,6 +162,7 @@ impl Accesses {
             Action::TookToRead(lock, site) => self.on_lock(ActionKind::Read, lock, site),
             Action::Released(lock) | Action::Unwound(lock) if self.locks.contains(&lock) => {
                 self.add(ActionKind::Unlock, lock, None);
+                self.askers.insert(thread, Asker { has_sent: false, waits: false });
             }
             Action::Loads(atomic, site) => self.add_if_students(ActionKind::Load, atomic, site),
             Action::Stored(atomic, site) => self.add_if_students(ActionKind::Store, atomic, site),
@@ -182,18 +185,20 @@ impl Accesses {
                 if let Some(channel) = self.channels.get(&queue) {
                     self.inboxes.insert(thread, *channel);
                 }
-                self.on_receive();
+                let is_new_queue = self.queues.insert(thread, queue) != Some(queue);
+                self.on_receive(is_new_queue);
             }
-            Action::Met(_) => self.on_receive(),
+            Action::Met(_) => self.on_receive(false),
             Action::Spawned(child) => {
                 if let Some((_, site)) = self.announced.remove(&thread) {
                     self.add(ActionKind::Spawn, child as Object, Some(site));
                 }
             }
-            Action::Rests if self.askers.get(&thread) == Some(&Asker::HasSent) => {
-                self.askers.insert(thread, Asker::Waits);
-            }
-            Action::Rests | Action::Ended => self.add(ActionKind::Wait, 0, None),
+            Action::Rests => match self.askers.get_mut(&thread).filter(|asker| !asker.waits) {
+                Some(asker) => asker.waits = true,
+                None => self.add(ActionKind::Wait, 0, None),
+            },
+            Action::Ended => self.add(ActionKind::Wait, 0, None),
             _ => {}
         }
     }
@@ -213,13 +218,15 @@ impl Accesses {
                 self.channels.insert(queue, channel);
             }
             self.add(ActionKind::Send, channel, Some(site));
-            self.askers.insert(thread_number(), Asker::HasSent);
+            self.askers.insert(thread_number(), Asker { has_sent: true, waits: false });
         }
     }
 
-    /// An answer continues the thread's work. Any other message begins a new piece of work.
-    fn on_receive(&mut self) {
-        if self.askers.remove(&thread_number()).is_none() {
+    /// An answer continues the thread's work. Any other message begins a new piece of work. A loop
+    /// receives from one queue again and again, but an answer that follows an unlock has its own.
+    fn on_receive(&mut self, is_new_queue: bool) {
+        let asker = self.askers.remove(&thread_number());
+        if !asker.is_some_and(|asker| asker.has_sent || is_new_queue) {
             self.add(ActionKind::Wait, 0, None);
         }
     }
@@ -258,7 +265,7 @@ impl Accesses {
     }
 
     fn add(&mut self, kind: ActionKind, object: Object, site: Option<Site>) {
-        if self.askers.remove(&thread_number()) == Some(Asker::Waits) {
+        if self.askers.remove(&thread_number()).is_some_and(|asker| asker.waits) {
             // No answer has come, so that wait was for something else.
             self.add(ActionKind::Wait, 0, None);
         }

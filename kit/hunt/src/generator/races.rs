@@ -10,7 +10,8 @@ use super::service_moves::{change_members, turn_to_group};
 use labrt::rand::{RngExt, mix, seeded};
 use scenario::Feature::{self, Configurations, Crashes, Groups, Members};
 use scenario::{
-    Action, AnyStep, Bytes, Client, Commands, Message, Outage, Party, Role, Script, Span, Step,
+    Action, AnyStep, Bytes, Client, Commands, KeyOperation, Message, Number, Outage, Party, Role,
+    Script, Span, Step, Times,
 };
 use std::ops::Range;
 
@@ -34,6 +35,11 @@ const MOVE_COUNT_WITH_CLIENTS: u32 = 7;
 
 /// The share of the scenarios with five servers instead of three.
 const FIVE_SERVERS_CHANCE: f64 = 0.1;
+
+/// The share of a sharded service's scenarios in which a shard only goes from group to group, and
+/// how often it does.
+const HANDOVERS_CHANCE: f64 = 0.4;
+const HANDOVERS: usize = 9;
 
 /// Snapshots are so frequent that they often fall into a pause.
 const MAX_SNAPSHOT_INTERVAL: u32 = 3;
@@ -70,6 +76,9 @@ pub(super) fn generate(generator: &mut Generator) {
             _ => {}
         }
     }
+    if generator.has(Groups) && generator.chance(HANDOVERS_CHANCE) {
+        return hand_over_repeatedly(generator);
+    }
     let mut bag = Vec::new();
     for (make_move, weight, feature) in MOVES {
         if feature.is_none_or(|it| generator.has(it)) {
@@ -82,6 +91,26 @@ pub(super) fn generate(generator: &mut Generator) {
         generator.push(Step::Heal {});
     }
     generator.choose_writes();
+}
+
+/// Clients use a shard just when its group is about to learn that the shard has moved. The other
+/// moves seldom meet that moment, because their faults keep the clients waiting.
+fn hand_over_repeatedly(generator: &mut Generator) {
+    let use_key = |generator: &mut Generator, client, operation, count| {
+        let times = Times(generator.spend(count));
+        let step = Step::UseKey { client: Client(client), operation, key: Number(0), times };
+        generator.scenario.steps.extend((times.0 > 0).then_some(step));
+    };
+    for group in generator.scenario.part.groups().into_iter().cycle().take(HANDOVERS) {
+        use_key(generator, 1, KeyOperation::Append, 1);
+        generator.push(Step::WaitForClients {});
+        generator.move_to(group);
+        generator.push(Step::WaitForClients {});
+        let operation = generator.pick(&[KeyOperation::Get, KeyOperation::Append]);
+        use_key(generator, 1, KeyOperation::Get, 3);
+        use_key(generator, 2, operation, 3);
+        generator.push(Step::WaitForClients {});
+    }
 }
 
 /// The leader gets bursts of work, each while it may still be busy with the last one.

@@ -15,6 +15,11 @@ const RELEASE_GAP: Duration = Duration::from_micros(200);
 /// reach the followers with the heartbeats, and little of the time that the step allows.
 const LAST_MOMENT_OF_PAUSES: Duration = Duration::from_millis(300);
 
+/// One of this many gaps pauses. A shard passes through the controller and two groups on its way,
+/// and their pauses add up. With as many as in a single group, hardly any shard would arrive.
+const GAP_SPACING: usize = 2;
+const SHARDED_GAP_SPACING: usize = 8;
+
 const SLOW_DISK: Slow = Slow { one_in: 2, longest: Duration::from_millis(10) };
 
 const ANY_REQUEST: Message = Message { subject: None, is_reply: false };
@@ -107,7 +112,9 @@ impl Stage {
 
     /// A paused thread may hold a lock that the player needs, so no pause outlasts the steps.
     pub(super) fn pause_in_gaps(&mut self, span: Span) -> bool {
-        sim::pause_in_gaps(self.duration(span), LAST_STEP.saturating_sub(world::elapsed()));
+        let spacing = if self.groups.len() > 1 { SHARDED_GAP_SPACING } else { GAP_SPACING };
+        let remaining = LAST_STEP.saturating_sub(world::elapsed());
+        sim::pause_in_gaps(spacing, self.duration(span), remaining);
         self.are_gaps_paused = true;
         world::simulated()
     }
@@ -120,7 +127,7 @@ impl Stage {
             sim::release_late_threads();
             return None;
         }
-        sim::pause_in_gaps(Duration::ZERO, Duration::ZERO);
+        sim::pause_in_gaps(GAP_SPACING, Duration::ZERO, Duration::ZERO);
         sim::release_late_threads_within(LAST_MOMENT_OF_PAUSES);
         Some(world::elapsed() + LAST_MOMENT_OF_PAUSES)
     }

@@ -2,16 +2,15 @@
 //! the thread waits for nothing in between. A program has a race if it assumes that nothing happens
 //! in one of its gaps.
 //!
-//! A gap begins at an unlock, an atomic operation, a send, a notification, or the thread's start.
-//! It ends at the next lock, atomic operation, send, notification, save or wait on a condvar. A
-//! thread that sends and then receives has asked another thread, so its gap includes the answer.
+//! A gap begins at an unlock, an atomic operation, a send, a notification, the thread's start, or
+//! when another thread wakes it with a message, an unpark or its end. The gap ends at the next
+//! lock, atomic operation, send, notification, save or wait on a condvar.
 
 use std::collections::BTreeMap;
-use std::mem;
 use std::sync::Arc;
 
 use super::schedule::SplitMix;
-use super::trace::{ObjectNumber, Op};
+use super::trace::Op;
 use crate::runtime::current_sim;
 use crate::scope_guard::ScopeGuard;
 use crate::time::Duration;
@@ -24,12 +23,13 @@ const CERTAIN_PAUSES: usize = 3;
 /// The longest pause of a gap is that of the test, halved fewer times than this.
 const HALVINGS: usize = 4;
 
-/// From now on, the threads of all servers may pause in their gaps, each time for up to `longest`.
-/// No pause lasts beyond `duration`. This has no effect on the OS, or if lateness is turned off.
+/// From now on, the threads of all servers may pause in one of `spacing` gaps, each time for up to
+/// `longest`. No pause lasts beyond `duration`. This has no effect on the OS, or if lateness is
+/// turned off.
 #[doc(hidden)]
-pub fn pause_in_gaps(longest: Duration, duration: Duration) {
+pub fn pause_in_gaps(spacing: usize, longest: Duration, duration: Duration) {
     if let Some(sim) = current_sim() {
-        sim.pause_in_gaps(longest, duration);
+        sim.pause_in_gaps(spacing, longest, duration);
     }
 }
 
@@ -54,36 +54,32 @@ pub(super) struct Gap {
 #[derive(Default)]
 pub(super) struct GapTracker {
     last: LastOperation,
-    /// The channel from which the thread has received last.
-    inbox: ObjectNumber,
 }
 
 #[derive(Clone, Copy, Default)]
 enum LastOperation {
     #[default]
     Started,
-    Sent(Site),
-    /// Any other operation at which a gap begins.
+    /// An operation at which a gap begins.
     Shared(Site),
-    /// The thread has taken a lock, or has waited.
+    /// The thread has taken a lock, or has slept.
     Other,
 }
 
 impl GapTracker {
     pub(super) fn outside_gap() -> GapTracker {
-        GapTracker { last: LastOperation::Other, inbox: 0 }
+        GapTracker { last: LastOperation::Other }
     }
 
     /// Moves on to the operation that the thread is about to do. Returns the gap that it ends.
-    pub(super) fn advance(&mut self, op: Op, object: ObjectNumber, site: Site) -> Option<Gap> {
+    pub(super) fn advance(&mut self, op: Op, site: Site) -> Option<Gap> {
         let gap = self.gap_until(site);
-        // An event loop receives from one channel again and again, but an answer has its own.
-        let is_answer = op == Op::Receive && mem::replace(&mut self.inbox, object) != object;
         self.last = match (op, self.last) {
             (Op::Clock | Op::Spawn | Op::TryLock | Op::Unpark, last) => last,
-            (Op::Receive, LastOperation::Sent(asked)) if is_answer => LastOperation::Shared(asked),
-            (Op::Send, _) => LastOperation::Sent(site),
-            (Op::Unlock | Op::Atomic | Op::Load | Op::Notify, _) => LastOperation::Shared(site),
+            (Op::Unlock | Op::Atomic | Op::Load | Op::Notify | Op::Send, _) => {
+                LastOperation::Shared(site)
+            }
+            (Op::Receive | Op::Select | Op::Park | Op::Join, _) => LastOperation::Shared(site),
             _ => LastOperation::Other,
         };
         let takes_lock = matches!(op, Op::Lock | Op::Read | Op::Write);
@@ -94,7 +90,7 @@ impl GapTracker {
     pub(super) fn gap_until(&self, end: Site) -> Option<Gap> {
         let start = match self.last {
             LastOperation::Started => None,
-            LastOperation::Sent(site) | LastOperation::Shared(site) => Some(site),
+            LastOperation::Shared(site) => Some(site),
             LastOperation::Other => return None,
         };
         Some(Gap { start, end })
@@ -103,10 +99,12 @@ impl GapTracker {
 
 /// Decides in which gaps threads pause.
 ///
-/// If all gaps paused, no server would get anything done. So on each server, half of the gaps never
+/// If all gaps paused, no server would get anything done. So on each server, many gaps never
 /// pause. That is decided when a thread first reaches the gap, and not by the numbers of its lines,
 /// so that a new log line does not change the run.
 pub(super) struct GapPauses {
+    /// One of this many gaps pauses.
+    spacing: usize,
     longest: u64,
     /// No thread pauses beyond this time.
     pub(super) until: u64,
@@ -123,8 +121,8 @@ struct PausingGap {
 }
 
 impl GapPauses {
-    pub(super) fn new(longest: u64, until: u64) -> GapPauses {
-        GapPauses { longest, until, gaps: BTreeMap::new() }
+    pub(super) fn new(spacing: usize, longest: u64, until: u64) -> GapPauses {
+        GapPauses { spacing, longest, until, gaps: BTreeMap::new() }
     }
 
     /// How long a thread of this server pauses in this gap, if at all.
@@ -140,7 +138,7 @@ impl GapPauses {
         let ends = [gap.start.map(parts), Some(parts(gap.end))];
         let known = self.gaps.entry((ends, server)).or_insert_with(|| {
             let longest = self.longest >> rng.below(HALVINGS);
-            (rng.below(2) == 0).then_some(PausingGap { longest, visits: 0 })
+            (rng.below(self.spacing) == 0).then_some(PausingGap { longest, visits: 0 })
         });
         let pausing = known.as_mut()?;
         pausing.visits += 1;
@@ -160,12 +158,12 @@ mod tests {
     use super::*;
     use std::panic::Location;
 
-    /// Whether the last of these operations ends a gap. They all use the same object.
+    /// Whether the last of these operations ends a gap.
     fn ends_gap(operations: &[Op]) -> bool {
         let mut tracker = GapTracker::outside_gap();
         let mut gap = None;
         for op in operations {
-            gap = tracker.advance(*op, 1, Location::caller());
+            gap = tracker.advance(*op, Location::caller());
         }
         gap.is_some()
     }
@@ -174,19 +172,12 @@ mod tests {
     fn a_gap_lies_between_two_operations_without_a_wait() {
         use Op::*;
         for end in [Lock, Read, Write, Send, Notify, Atomic, Load, Wait] {
-            for start in [Unlock, Send, Notify, Atomic, Load] {
+            for start in [Unlock, Send, Notify, Atomic, Load, Receive, Select, Park, Join] {
                 assert!(ends_gap(&[start, end]), "{start:?} {end:?}");
                 assert!(ends_gap(&[start, Clock, Spawn, end]), "{start:?} {end:?}");
                 assert!(!ends_gap(&[start, Sleep, end]), "{start:?} {end:?}");
             }
             assert!(!ends_gap(&[Lock, end]), "{end:?}");
         }
-    }
-
-    #[test]
-    fn a_gap_includes_the_answer_to_a_message_but_no_other_message() {
-        assert!(ends_gap(&[Op::Send, Op::Receive, Op::Send]));
-        assert!(!ends_gap(&[Op::Receive, Op::Send, Op::Receive, Op::Send]), "an event loop");
-        assert!(!ends_gap(&[Op::Unlock, Op::Receive, Op::Lock]));
     }
 }

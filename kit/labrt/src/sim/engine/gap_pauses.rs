@@ -12,7 +12,7 @@ use crate::output::is_unobserved;
 use crate::seed::mix;
 use crate::sim::gaps::{Gap, GapPauses, GapTracker, draw_length};
 use crate::sim::schedule::SplitMix;
-use crate::sim::trace::{ObjectNumber, Op};
+use crate::sim::trace::Op;
 use crate::wait::Site;
 use crate::watch::{GapEnd, GapKind};
 
@@ -20,10 +20,10 @@ use crate::watch::{GapEnd, GapKind};
 const TURN_NANOS: u64 = 3_000_000_000;
 
 impl Engine {
-    pub(crate) fn pause_in_gaps(&self, longest: Duration, duration: Duration) {
+    pub(crate) fn pause_in_gaps(&self, spacing: usize, longest: Duration, duration: Duration) {
         let mut state = self.state();
         let until = state.now.saturating_add(nanos(duration));
-        state.late_threads.set_gap_pauses(GapPauses::new(nanos(longest), until));
+        state.late_threads.set_gap_pauses(GapPauses::new(spacing, nanos(longest), until));
         // An experiment has followed the threads from their start, and must get the same run.
         for task in &mut state.tasks {
             task.gap_tracker = GapTracker::outside_gap();
@@ -44,9 +44,9 @@ impl Engine {
 
     /// Called before each scheduling point. Returns true if the world is ending.
     #[inline]
-    pub(super) fn maybe_pause_before(&self, op: Op, object: ObjectNumber, site: Site) -> bool {
+    pub(super) fn maybe_pause_before(&self, op: Op, site: Site) -> bool {
         self.follows_gaps.load(Ordering::Relaxed)
-            && self.maybe_pause(GapEnd::At(site), |tracker| tracker.advance(op, object, site))
+            && self.maybe_pause(GapEnd::At(site), |tracker| tracker.advance(op, site))
     }
 
     /// Called at an operation that cannot unwind, and therefore never pauses.
@@ -54,7 +54,7 @@ impl Engine {
     pub(super) fn note_operation(&self, op: Op, site: Site) {
         if self.follows_gaps.load(Ordering::Relaxed) && !is_unobserved() {
             let EngineState { tasks, running, .. } = &mut *self.state();
-            tasks[*running as usize].gap_tracker.advance(op, 0, site);
+            tasks[*running as usize].gap_tracker.advance(op, site);
         }
     }
 

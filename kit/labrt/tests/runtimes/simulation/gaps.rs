@@ -41,10 +41,10 @@ fn every_kind_of_gap_pauses_but_only_in_servers_and_while_the_test_asks_for_it()
     const NONE: [Duration; 5] = [Duration::ZERO; 5];
     let body = || {
         assert_eq!(of_server(longest_gaps).join().unwrap(), NONE);
-        pause_in_gaps(LONGEST, Duration::from_secs(100));
+        pause_in_gaps(2, LONGEST, Duration::from_secs(100));
         assert_eq!(longest_gaps(), NONE, "the test's own thread has paused");
         let paused = [of_server(longest_gaps).join().unwrap(), call_into_server(longest_gaps)];
-        pause_in_gaps(Duration::ZERO, Duration::ZERO);
+        pause_in_gaps(2, Duration::ZERO, Duration::ZERO);
         assert_eq!(of_server(longest_gaps).join().unwrap(), NONE);
         paused
     };
