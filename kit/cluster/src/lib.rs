@@ -67,6 +67,7 @@ mod earlier;
 mod group;
 mod history;
 mod key_steps;
+mod late_copies;
 mod links;
 #[doc(hidden)]
 pub mod recorder;
@@ -85,6 +86,7 @@ pub use group::{Group, RAFT_STATE_SLACK};
 pub use harness::{NetworkMode, Service};
 #[doc(hidden)]
 pub use key_steps::KeySteps;
+pub use late_copies::{LateCopies, repeat_each_write};
 pub use links::{ClientLinks, MakeEnd};
 pub use service::{Start, host};
 pub use shrinking::await_shrinking;

@@ -32,7 +32,7 @@ const WAITING_CLERKS: usize = 4;
 /// A clerk makes one request at a time, but the network may keep a copy of an earlier request. By
 /// the time that copy arrives, the request and some later ones have been executed (section 8). The
 /// course's network keeps no copies, so its tests pass a server that recognizes only the most
-/// recent request.
+/// recent request, or only repeated appends.
 ///
 /// With snapshots, servers also restart during the scenario.
 pub fn late_duplicates(max_raft_state: Option<usize>) -> ScenarioResult {
@@ -58,6 +58,8 @@ pub fn late_duplicates(max_raft_state: Option<usize>) -> ScenarioResult {
         let value = checker.get(&key);
         cluster.check_appends(&key, &value, [(number, APPENDS_PER_CLIENT)]);
     }
+    let mut writer = cluster.make_client(clients + 1, cluster.servers());
+    ::cluster::repeat_each_write(&cluster, [&mut writer, &mut checker], "k");
     cluster.finish()
 }
 

@@ -41,8 +41,30 @@ fn late_duplicates_beyond_4a() {
         });
         let mut client = controllers.make_client(CLIENTS);
         client.check([]);
+        repeat_each_change(&controllers, &mut client);
         controllers.finish(&mut client)
     });
+}
+
+/// Lets a copy of each kind of change arrive after another client has undone it. The copy must make
+/// no configuration.
+fn repeat_each_change(controllers: &Controllers, other: &mut Client) {
+    let mut client = controllers.make_client(CLIENTS + 1);
+    other.join([group(1, "1.0")]);
+    let join: fn(&mut Client) = |client| client.join([group(2, "2.0")]);
+    let leave: fn(&mut Client) = |client| client.leave(&[2]);
+    let move_there: fn(&mut Client) = |client| client.move_shard(0, 2);
+    let move_back: fn(&mut Client) = |client| client.move_shard(0, 1);
+    let mut repeat = |change: fn(&mut Client), undo: fn(&mut Client), other: &mut Client| {
+        let copies = controllers.with_late_copies(|| change(&mut client));
+        undo(other);
+        copies.deliver();
+        other.query(None);
+    };
+    repeat(join, leave, other);
+    join(other);
+    repeat(leave, join, other);
+    repeat(move_there, move_back, other);
 }
 
 /// Lets a group join and leave while every other request is delayed. The second copy of such a

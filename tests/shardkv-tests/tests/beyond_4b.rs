@@ -117,6 +117,19 @@ fn late_messages_beyond_4b() {
     });
 }
 
+/// A clerk's put or append arrives again after a later write. It must change nothing.
+#[test]
+fn late_duplicates_beyond_4b() {
+    graded(|| {
+        let mut groups = Groups::new(Reliable, None);
+        let mut writer = groups.make_client();
+        let mut other = groups.make_client();
+        groups.join(&[100]);
+        cluster::repeat_each_write(&groups, [&mut writer, &mut other], "0");
+        groups.finish()
+    });
+}
+
 /// A group has given shards up, but still has their contents, because it has not yet heard that the
 /// next group has them. Clients that have missed the change ask it for values that others have
 /// written since. It must refuse.
