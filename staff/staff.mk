@@ -3,7 +3,7 @@
 STAFF = appeal exercise grade
 CHECKS = check check-all quick unit-tests sweep check-course packages example reports selftest \
 	reached bench zoo zoo-check zoo-correct zoo-alarms zoo-explain zoo-hunt zoo-rates zoo-reach \
-	zoo-advice zoo-grades zoo-schedules zoo-several check-sources check-seeds check-reference \
+	zoo-verdicts zoo-grades zoo-schedules zoo-several check-sources check-seeds check-reference \
 	check-handouts check-zoo rewrite list-checks
 
 .PHONY: clean-editions learner-help staff-help learn handout $(STAFF) $(CHECKS)

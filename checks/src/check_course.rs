@@ -10,10 +10,9 @@
 //!
 //! In a guided tree, each task needs a step, and the filled-in steps must pass ([`steps`]).
 //!
-//! The command also checks the bare handout, tests solutions from earlier handouts in the current
-//! tree ([`earlier`]), and compiles all tests against the least that satisfies `signatures.rs`.
+//! The command also checks the bare handout, and compiles all tests against the least that
+//! satisfies `signatures.rs`.
 
-mod earlier;
 mod steps;
 mod verdicts;
 
@@ -24,7 +23,6 @@ use crate::problem::Problem;
 use checks::links::dead_links;
 use checks::tree::root;
 use course::{Course, LabKind, Part};
-use earlier::EarlierSolution;
 use handout::editions;
 use handout::leak_check::SolutionLines;
 use handout::through::{Style, Through};
@@ -52,45 +50,36 @@ pub fn check_course(course: &Course, arguments: &Arguments) -> Result<String, Pr
     let began = Instant::now();
     let mut trees = trees_to_check(course, arguments.through.as_deref(), arguments.bare)?;
     if arguments.sample && trees.len() > 1 {
-        trees.retain(|tree| gate_sample::HANDOUTS.contains(&tree.short_name()));
+        trees.retain(|tree| gate_sample::HANDOUTS.contains(&short_name(tree)));
     }
     if let [name] = &arguments.names[..] {
-        trees.retain(|tree| tree.short_name() == name);
+        trees.retain(|tree| short_name(tree) == name);
     }
     let work_tree = places::for_handout()?;
     for subject in &trees {
         let check = TreeCheck { course, arguments, work_tree: &work_tree, tree: subject };
-        check.run().map_err(|problem| problem.at(&subject.name))?;
+        check.run().map_err(|problem| problem.at(&subject.to_string()))?;
     }
     let checked = match trees.as_slice() {
-        [tree] => format!("the tree {}", tree.name),
+        [tree] => format!("the tree {tree}"),
         trees => format!("the handout and {} more tree(s)", trees.len() - 1),
     };
     Ok(format!("{checked}, {}", format_elapsed(began)))
 }
 
-struct TreeToCheck {
-    name: String,
-    through: Through,
-    /// The solution from an earlier handout, if the tree contains one.
-    earlier: Option<EarlierSolution>,
-}
-
-impl TreeToCheck {
-    fn short_name(&self) -> &str {
-        match (&self.earlier, self.through.filled().last()) {
-            (Some(earlier), _) => &earlier.kit_version,
-            (None, Some(part)) => part,
-            (None, None) if self.through.style == Style::Bare => "bare",
-            (None, None) => "guided",
-        }
+/// Returns the word by which the steps select a tree.
+fn short_name(tree: &Through) -> &str {
+    match tree.filled().last() {
+        Some(part) => part,
+        None if tree.style == Style::Bare => "bare",
+        None => "guided",
     }
 }
 
 /// Returns a word for each tree, by which the steps select it.
 pub fn tree_names(course: &Course) -> Result<Vec<String>, Problem> {
     let trees = trees_to_check(course, None, false)?;
-    Ok(trees.iter().map(|tree| tree.short_name().to_owned()).collect())
+    Ok(trees.iter().map(|tree| short_name(tree).to_owned()).collect())
 }
 
 /// Whether `THROUGH` can have this value.
@@ -104,26 +93,14 @@ fn trees_to_check(
     course: &Course,
     named: Option<&str>,
     is_bare: bool,
-) -> Result<Vec<TreeToCheck>, Problem> {
-    let mut earlier = EarlierSolution::all()?;
-    earlier.retain(|earlier| !is_bare && named.is_none_or(|word| earlier.is_named(word)));
+) -> Result<Vec<Through>, Problem> {
     let bare = Through::nothing(course).in_style(Style::Bare);
     let style = if is_bare { Style::Bare } else { Style::Guided };
-    let handouts = match named {
-        Some(_) if !earlier.is_empty() => Vec::new(),
+    Ok(match named {
         Some(part) => vec![Through::part(course, part).map_err(Problem::Usage)?.in_style(style)],
         None if is_bare => vec![bare],
         None => [vec![bare], Through::all(course)].concat(),
-    };
-    let handouts = handouts.into_iter();
-    let handouts =
-        handouts.map(|through| TreeToCheck { name: through.to_string(), through, earlier: None });
-    let earlier = earlier.into_iter().map(|earlier| TreeToCheck {
-        name: format!("with a solution from kit {}", earlier.kit_version),
-        through: Through::nothing(course),
-        earlier: Some(earlier),
-    });
-    Ok(handouts.chain(earlier).collect())
+    })
 }
 
 fn format_elapsed(since: Instant) -> String {
@@ -134,15 +111,12 @@ struct TreeCheck<'c> {
     course: &'c Course,
     arguments: &'c Arguments,
     work_tree: &'c WorkTree,
-    tree: &'c TreeToCheck,
+    tree: &'c Through,
 }
 
 impl TreeCheck<'_> {
     fn run(&self) -> Result<(), Problem> {
-        if let Some(earlier) = &self.tree.earlier {
-            return self.check_earlier_solution(earlier);
-        }
-        let through = &self.tree.through;
+        let through = self.tree;
         self.run_step("can be made", || Ok(self.work_tree.make(&tree(&root(), through)?)?))?;
         self.run_step("is formatted", || self.work_tree.check_formatting())?;
         self.run_step("contains no line of a solution", || {
@@ -158,7 +132,7 @@ impl TreeCheck<'_> {
         }
         self.test_parts(&self.parts_that_must_pass(), Expected::Passes)?;
         // This compiles every test program.
-        if !self.arguments.sample || self.tree.short_name() == gate_sample::WITH_PLAIN_CARGO {
+        if !self.arguments.sample || short_name(self.tree) == gate_sample::WITH_PLAIN_CARGO {
             self.run_step("works with plain Cargo", || self.check_plain_cargo())?;
         }
         if through.style == Style::Guided {
@@ -174,7 +148,7 @@ impl TreeCheck<'_> {
 
     fn check_contract(&self) -> Result<(), Problem> {
         let least = read_crates(&root().join(CONTRACT))?;
-        self.work_tree.make(&with_crates(&tree(&root(), &self.tree.through)?, &least))?;
+        self.work_tree.make(&with_crates(&tree(&root(), self.tree)?, &least))?;
         self.work_tree.check_no_warnings(&["--workspace", "--all-targets"])
     }
 
@@ -190,22 +164,16 @@ impl TreeCheck<'_> {
         let first = self.course.first_part();
         let name = &first.tests[0].name;
         let (has_passed, said) = self.work_tree.cargo(&["test", name])?;
-        let must_pass = self.tree.through.filled().contains(&first.name);
+        let must_pass = self.tree.filled().contains(&first.name);
         let line = format!("test {name} ... {}", if must_pass { "ok" } else { "FAILED" });
         if has_passed != must_pass || !said.contains(&line) {
             return Err(Problem::Found(format!("cargo test does not print {line:?}:\n{said}")));
         }
+        // Cargo stops at the first program that fails, so that must not belong to a later part.
+        if !must_pass && !self.work_tree.cargo(&["test"])?.1.contains(&line) {
+            return Err(Problem::Found(format!("plain cargo test does not reach {name}")));
+        }
         Ok(())
-    }
-
-    /// Does what students do to move to a new handout: they keep their own crates, and run `make
-    /// upgrade`.
-    fn check_earlier_solution(&self, earlier: &EarlierSolution) -> Result<(), Problem> {
-        self.run_step("can be made", || {
-            Ok(self.work_tree.make(&earlier.in_current_handout(self.course)?)?)
-        })?;
-        self.run_step("can be upgraded", || Ok(self.work_tree.upgrade()?))?;
-        self.test_parts(&earlier.solved_parts(self.course), Expected::Passes)
     }
 
     fn run_step(
@@ -215,7 +183,7 @@ impl TreeCheck<'_> {
     ) -> Result<(), Problem> {
         let began = Instant::now();
         check().map_err(|problem| problem.at(&format!("the check {what:?} failed")))?;
-        println!("{}: {what}, {}", self.tree.name, format_elapsed(began));
+        println!("{}: {what}, {}", self.tree, format_elapsed(began));
         Ok(())
     }
 
@@ -223,7 +191,7 @@ impl TreeCheck<'_> {
     /// labs are not tested again, because their crates are the same as in the trees that end with
     /// those labs.
     fn parts_that_must_pass(&self) -> Vec<String> {
-        let filled = self.tree.through.filled();
+        let filled = self.tree.filled();
         let is_filled = |part: &&Part| filled.iter().any(|it| it == part.in_course());
         let filled = self.course.parts.iter().filter(is_filled);
         let last = filled.clone().map(Part::lab).max();
@@ -236,7 +204,7 @@ impl TreeCheck<'_> {
     /// Returns the next part, or every part if nothing is filled in. A hunt's scenario need not
     /// reach an open task, and a part that only extends earlier code has none.
     fn parts_that_must_fail(&self) -> Result<Vec<String>, Problem> {
-        if self.tree.through.filled().is_empty() {
+        if self.tree.filled().is_empty() {
             let tested = self.course.parts.iter().filter(|part| !part.is_hunt());
             return Ok(tested.map(|part| part.name.clone()).collect());
         }
@@ -245,17 +213,16 @@ impl TreeCheck<'_> {
             let marker = format!("// TASK {part}:");
             sources.values().any(|text| text.contains(&marker))
         };
-        Ok(self.tree.through.open().first().filter(has_task).cloned().into_iter().collect())
+        Ok(self.tree.open().first().filter(has_task).cloned().into_iter().collect())
     }
 
     /// Runs the tests of these parts in simulation, and in a full check also on real threads.
     fn test_parts(&self, parts: &[String], expected: Expected) -> Result<(), Problem> {
         let Some(first) = parts.first() else { return Ok(()) };
-        let is_earlier = self.tree.earlier.is_some();
         let names = parts.join(" ");
         let (what, seeds, with_seeds) = match expected {
             Expected::Passes => {
-                let is_cheap = LabKind::of(first) == Some(LabKind::Raft) && !is_earlier;
+                let is_cheap = LabKind::of(first) == Some(LabKind::Raft);
                 let usual = if is_cheap { SEEDS_OF_LAB_2 } else { SEEDS_OF_LATER_LABS };
                 let usual = if self.arguments.sample { gate_sample::SEEDS } else { usual };
                 let seeds = self.arguments.seeds.map_or(usual, NonZeroU32::get);
@@ -270,7 +237,7 @@ impl TreeCheck<'_> {
         let seeds = format!("SEEDS={seeds}");
         let simulate = || self.run_make_and_judge(&["sim", &seeds], parts, expected);
         self.run_step(&format!("{what}{with_seeds}"), simulate)?;
-        if self.arguments.full && !is_earlier {
+        if self.arguments.full {
             let what = format!("{what} on real threads");
             // The hunts are only simulated.
             let mut parts = parts.to_vec();
@@ -300,7 +267,7 @@ impl TreeCheck<'_> {
             names = gate_sample::short_tests(self.course, parts);
         }
         let (results, _) = self.work_tree.run_make_tests(&make, &names, &[])?;
-        let open = self.tree.through.open();
+        let open = self.tree.open();
         let tests = self.course.tests();
         let mut tests =
             tests.filter(|(part, test)| names.contains(&part.name) || names.contains(&test.name));

@@ -57,7 +57,7 @@ pub enum Command {
     /// Measures how soon the hunt finds each bug.
     ZooHunt,
     /// Measures what the second look of `make test` finds.
-    ZooAdvice,
+    ZooVerdicts,
     /// Measures which bugs lose points under the recommended policy.
     ZooGrades,
     /// Compares how often the hunt fails with how often that of an earlier release does.
@@ -239,7 +239,7 @@ fn ignore_those_of_others(call: &mut Call, course: &Course) {
 
 fn zoo_command(word: &str) -> Result<Command, String> {
     const USE: &str = "use checks zoo check, correct, alarms, bugs, explain, several, hunt, rates, \
-                       advice, reach or schedules";
+                       verdicts, reach or schedules";
     match word {
         "check" => Ok(Command::ZooCheck),
         "correct" => Ok(Command::ZooCorrect),
@@ -248,7 +248,7 @@ fn zoo_command(word: &str) -> Result<Command, String> {
         "several" => Ok(Command::ZooSeveral),
         "explain" => Ok(Command::ZooExplain),
         "hunt" => Ok(Command::ZooHunt),
-        "advice" => Ok(Command::ZooAdvice),
+        "verdicts" => Ok(Command::ZooVerdicts),
         "grades" => Ok(Command::ZooGrades),
         "rates" => Ok(Command::ZooRates),
         "reach" => Ok(Command::ZooReach),

@@ -15,9 +15,8 @@ pub const BUILD: &str = "OPTIMIZED=0";
 /// The number of seeds for each test that must pass.
 pub const SEEDS: u32 = 1;
 
-/// The two handouts with nothing filled in, one that is filled in through a part, and one with the
-/// solution of an earlier kit.
-pub const HANDOUTS: [&str; 4] = ["bare", "guided", "2B", "2026.2"];
+/// The two handouts with nothing filled in, and one that is filled in through a part.
+pub const HANDOUTS: [&str; 3] = ["bare", "guided", "2B"];
 
 /// The one of them in which plain `cargo test` is tried too.
 pub const WITH_PLAIN_CARGO: &str = "guided";

@@ -8,6 +8,7 @@
 
 #![forbid(unsafe_code)]
 
+mod archives;
 mod bench;
 mod check;
 mod check_course;
@@ -16,7 +17,6 @@ mod copied_build;
 mod gate_sample;
 mod places;
 mod reached;
-mod releases;
 #[cfg(test)]
 #[path = "../../staff/src/sample.rs"]
 mod sample;

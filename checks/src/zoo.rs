@@ -6,7 +6,6 @@
 //! same directory, one after another ([`WorkTree`](staff::work_tree::WorkTree)), so that Cargo
 //! rebuilds only the students' crates and the packages that depend on them.
 
-mod advice;
 mod alarms;
 pub mod bugs;
 mod correct;
@@ -24,6 +23,7 @@ mod sample;
 mod schedules;
 pub mod selftest;
 mod several;
+mod verdicts;
 
 use crate::cli::{Arguments, Command};
 use crate::places;
@@ -61,7 +61,7 @@ pub fn zoo(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
         Command::ZooExplain => explain::explain(&runner, arguments)?,
         Command::ZooHunt => hunt::hunt(&runner, arguments)?,
         Command::ZooGrades => grades::grades(&runner, arguments)?,
-        Command::ZooAdvice => advice::advice(&runner, arguments)?,
+        Command::ZooVerdicts => verdicts::verdicts(&runner, arguments)?,
         Command::ZooRates => rates::rates(&runner, arguments)?,
         Command::ZooReach => reach::reach(course, arguments)?,
         Command::ZooSchedules => schedules::schedules(&runner, arguments)?,

@@ -131,7 +131,7 @@ pub trait Rpc: Serialize + DeserializeOwned {
     /// Describes the request in the terms of figures 2 and 13 of the Raft paper, for observers of
     /// the network. This does not affect the call.
     ///
-    /// If this returns `None`, observers can no longer account for every message. If you add a
+    /// A test fails if this returns `None` for a message between Raft's servers. If you add a
     /// message of your own that carries no entry, commit index, snapshot or vote, return
     /// [`Fact::Other`].
     fn fact(&self) -> Option<Fact> {
@@ -149,8 +149,7 @@ pub trait Rpc: Serialize + DeserializeOwned {
     /// By default a reply to [`Fact::Other`] is `Fact::Other`, and any other reply is described by
     /// `reply_fact`.
     fn reply_fact_to(request: Option<&Fact>, reply: &Self::Reply) -> Option<Fact> {
-        let fact = Self::reply_fact(reply)?;
-        Some(if request == Some(&Fact::Other) { Fact::Other } else { fact })
+        if request == Some(&Fact::Other) { Some(Fact::Other) } else { Self::reply_fact(reply) }
     }
 
     /// Whether this reply to AppendEntries says that the follower's log lacks the request's

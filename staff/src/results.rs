@@ -178,6 +178,7 @@ mod tests {
             ("eb60174/results/mr-failed.json", "failed", 1, 0),
             ("39d43d2/results/denied.json", "failed", 1, 0),
             ("eeaa706/results/race.json", "failed", 1, 0),
+            ("46cd361/results/race.json", "failed", 1, 0),
         ] {
             let results = Results::read(&read_stored(file)).expect("valid");
             let passed = results.tests.iter().filter(|it| it.runs.iter().all(has_passed));

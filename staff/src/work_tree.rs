@@ -229,7 +229,7 @@ impl WorkTree {
         tests: &[String],
         variables: &[(&str, OsString)],
     ) -> Result<(Results, Output), String> {
-        let json = self.build.join("results.json");
+        let json = self.results_file();
         // The results of an earlier run must not count.
         let _ = fs::remove_file(&json);
         let mut make = self.command("make");
@@ -240,6 +240,11 @@ impl WorkTree {
             Ok(json) => Ok((Results::read(&json)?, output)),
             Err(_) => Err(format!("make ended without results:\n{}", combined_output(&output))),
         }
+    }
+
+    /// The file with the results of the last tests that make has run.
+    pub fn results_file(&self) -> PathBuf {
+        self.build.join("results.json")
     }
 
     /// Returns a command that runs a program in the tree, without our own settings in its

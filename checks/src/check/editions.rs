@@ -6,10 +6,9 @@ mod third;
 
 pub use third::check_third_edition;
 
+use super::CheckRun;
 use super::grading::{OPTIMIZING_RULE, require_text};
 use super::programs::{empty_folder, expect, run};
-use super::{CheckRun, compatibility};
-use crate::places;
 use crate::problem::Problem;
 use checks::tree::{files_below, read_text, write_file};
 use course::{Course, Make, root};
@@ -48,11 +47,10 @@ pub fn check_reference(check: &CheckRun) -> Result<(), Problem> {
 }
 
 /// The handout has solved parts of its own, and a shared part comes next.
-pub fn check_handout(check: &CheckRun) -> Result<(), Problem> {
+pub fn check_handout(_: &CheckRun) -> Result<(), Problem> {
     run(&mut make(&["zoo-check"]))?;
     run(&mut make(&["check-course", "THROUGH=2B", "SEEDS=1"]))?;
-    stored::compare_cargo_tests()?;
-    compatibility::compile_in_handout(check, &places::for_handout()?, EDITION)
+    stored::compare_cargo_tests()
 }
 
 /// Grades a part of its own and two shared ones. One student lacks Raft, the other MapReduce.

@@ -1,16 +1,16 @@
-//! The check `load`: on a loaded machine, a correct solution gets no advice and no unexplained
-//! failure, and a stall gets no excuse.
+//! The check `load`: on a loaded machine, a correct solution passes its second look and gets no
+//! unexplained failure, and a stall gets no excuse.
 
 mod disturbance;
 
 use super::CheckRun;
 use super::learner_tree::{LearnerTree, edition_named, parts_of};
-use super::second_look::{NO_ADVICE, require, test, write_part};
+use super::second_look::{PASSES, require, test, write_part};
 use crate::problem::Problem;
 use crate::tested_part::TestedPart;
 use course::{CauseId, Course, Edition, Part, Run, RunVerdict, WakeupDelays};
 use disturbance::Disturbance;
-use std::{fs, slice};
+use std::slice;
 
 const SOLUTIONS: [&str; 3] = ["reference", "first", "second"];
 const PARTS: [&str; 3] = ["2B", "3A", "4B"];
@@ -35,7 +35,7 @@ pub fn check(check: &CheckRun) -> Result<(), Problem> {
     let tree = tree_with(edition, solution, part)?;
     // This also builds everything, which would take an hour under load.
     let idle = test(&tree, edition, part)?;
-    require(idle.is_spared(), NO_ADVICE, &idle.output)?;
+    require(idle.has_passed, PASSES, &idle.output)?;
     for disturbance in Disturbance::ALL {
         check_graded_tests(&tree, part, disturbance)?;
         check_second_look(&tree, edition, part, disturbance)?;
@@ -63,7 +63,7 @@ fn check_graded_tests(
     disturbance: Disturbance,
 ) -> Result<(), Problem> {
     let run = || tree.work_tree.run_make_tests(&ON_REAL_THREADS, slice::from_ref(&part.name), &[]);
-    let (results, output) = disturbance.during(&tree.work_tree.build, || true, run)??;
+    let (results, output) = disturbance.during(&tree.work_tree.build, run)??;
     let failures = results.all().filter(|(_, run)| run.is_reported());
     let failures = Vec::from_iter(failures);
     let excused = results.all().filter(|(_, run)| run.again && !run.verdict.is_failure());
@@ -87,23 +87,10 @@ fn check_second_look(
     disturbance: Disturbance,
 ) -> Result<(), Problem> {
     let work_tree = &tree.work_tree;
-    TestedPart::forget_look(work_tree, edition, part);
-    // The runner writes its results just before the look.
-    let json = work_tree.build.join("results.json");
-    let _ = fs::remove_file(&json);
-    let has_begun = || json.metadata().is_ok_and(|file| file.len() > 0);
-    let run = || TestedPart::run_again(work_tree, edition, part, &["LC_ALL=C"]);
-    let loaded = disturbance.during(&work_tree.build, has_begun, run)??;
-    println!("{disturbance:?}: the second look has found {loaded}");
-    require(!loaded.is_reported(), "a correct solution gets no advice", &loaded.output)?;
-    if loaded.is_look_complete() {
-        return Ok(());
-    }
-    let names_machine = loaded.output.split_whitespace().any(|word| word == "busy");
-    let is_explained = names_machine || disturbance == Disturbance::Pauses;
-    require(is_explained, "an incomplete look names the busy machine", &loaded.output)?;
-    let idle = run()?;
-    require(idle.is_spared(), "one more command completes the look", &idle.output)
+    let run = || TestedPart::run(work_tree, edition, part, &["LC_ALL=C"]);
+    let loaded = disturbance.during(&work_tree.build, run)??;
+    println!("{disturbance:?}: {loaded}");
+    require(loaded.has_passed, PASSES, &loaded.output)
 }
 
 /// A group of this solution never confirms a shard, so each run stalls at its first move.
@@ -120,7 +107,7 @@ fn check_stall(edition: &Edition) -> Result<(), Problem> {
     let arguments = [ON_REAL_THREADS.as_slice(), &["RUNS=3", "REPORTS=0"]].concat();
     for disturbance in Disturbance::ALL {
         let run = || work_tree.run_make_tests(&arguments, &test, &[]);
-        let (results, output) = disturbance.during(&work_tree.build, || true, run)??;
+        let (results, output) = disturbance.during(&work_tree.build, run)??;
         let is_stall = |run: &Run| {
             run.failure_cause().is(CauseId::ClerkAnswered) || run.verdict == RunVerdict::Undecided
         };

@@ -73,7 +73,7 @@ pub fn follow_page(_: &CheckRun) -> Result<(), Problem> {
     let mut tree = LearnerTree::new(edition, "")?;
     let solution = with_own_threads(&tree.sources, edition)?;
     tree.sources = solution.clone();
-    pass_without_advice(&tree, edition)?;
+    pass_tests(&tree, edition)?;
     tree.sources = WRONG_RULE.planted_in(&solution)?;
     name_the_transition(&tree, edition)?;
     tree.sources = with_race(&solution)?;
@@ -84,7 +84,7 @@ pub fn follow_page(_: &CheckRun) -> Result<(), Problem> {
     go_on_with_members(&mut tree, edition.course.parts_named("5A")[0])
 }
 
-fn pass_without_advice(tree: &LearnerTree, edition: &Edition) -> Result<(), Problem> {
+fn pass_tests(tree: &LearnerTree, edition: &Edition) -> Result<(), Problem> {
     tree.forget_progress()?;
     tree.save()?;
     let (has_passed, output) = tree.work_tree.cargo(&["test", "-p", "raft", "--lib", "part_2"])?;
@@ -92,11 +92,7 @@ fn pass_without_advice(tree: &LearnerTree, edition: &Edition) -> Result<(), Prob
     for part in parts_before_page(edition) {
         let result = TestedPart::run(&tree.work_tree, edition, part, &["LC_ALL=C"])?;
         println!("{}", result.output);
-        require(
-            result.is_spared(),
-            "a correct design gets a whole look and no advice",
-            &result.output,
-        )?;
+        require(result.has_passed, "a correct design passes", &result.output)?;
     }
     expect_stop(tree, edition.course.parts_named("2D")[0], &Stop::Passes)
 }

@@ -41,7 +41,6 @@ enum Finder {
 #[derive(Clone, Copy)]
 struct Row {
     finder: Option<Finder>,
-    is_look_complete: bool,
     marks_guilty_line: bool,
     claims_race: bool,
     seconds: u64,
@@ -147,7 +146,6 @@ fn test(
 
     let row = Row {
         finder: finder_of(&tested),
-        is_look_complete: tested.is_look_complete(),
         marks_guilty_line: marked_lines(&screen).iter().any(|line| bug.is_guilty(line)),
         claims_race: claims_race(&screen),
         seconds,
@@ -161,10 +159,10 @@ fn screen_file(bug: &Bug, build: Build) -> PathBuf {
 }
 
 fn finder_of(tested: &TestedPart) -> Option<Finder> {
-    if !tested.has_passed {
+    if !tested.has_passed_graded_tests() {
         return Some(Finder::GradedTests);
     }
-    tested.is_reported().then_some(Finder::SecondLook)
+    (!tested.has_passed).then_some(Finder::SecondLook)
 }
 
 fn summary(rows: &[Row]) -> String {
@@ -200,8 +198,7 @@ impl fmt::Display for Row {
         let found = match self.finder {
             Some(Finder::GradedTests) => "found by the graded tests",
             Some(Finder::SecondLook) => "found by the second look",
-            None if self.is_look_complete => "missed",
-            None => "missed, look incomplete",
+            None => "missed",
         };
         let screen = match (self.claims_race, self.marks_guilty_line) {
             (true, true) => "race at a guilty line",

@@ -95,7 +95,7 @@ fn simulate_in(check: &CheckRun, edition: &str, arguments: &str) -> Result<(), P
     let request = TestRequest::from_environment();
     let is_default =
         request.is_ok_and(|request| request.seed_affecting_variables().next().is_none());
-    if is_default { seed_hashes::compare_with_release(&results, edition) } else { Ok(()) }
+    if is_default { seed_hashes::compare(&results, edition) } else { Ok(()) }
 }
 
 fn test_in_real_time(check: &CheckRun, arguments: &str) -> Result<(), Problem> {

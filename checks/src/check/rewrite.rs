@@ -33,8 +33,8 @@ fn rewrite_each(check: &CheckRun) -> Result<(), Problem> {
         return Err(format!("{name} changes what a seed does, so leave it unset").into());
     }
     test_programs::rewrite_effects(check)?;
-    reached::record_new_tests(check.course, &seed_hashes::unreleased_tests(edition())?)?;
-    seed_hashes::record_new_tests()?;
+    reached::record_new_tests(check.course, &seed_hashes::unrecorded_tests(edition())?)?;
+    seed_hashes::record_missing()?;
     // If a seed has changed, the reports below would silently show other runs.
     reference::simulate_graded_tests(check)?;
     stored_reports::rewrite_same_verdicts(check)

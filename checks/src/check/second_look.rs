@@ -10,11 +10,11 @@ use course::{Edition, Part};
 use handout::solutions::Sources;
 use staff::zoo::plant::shorten_builds;
 
-pub const NO_ADVICE: &str = "a correct solution gets a complete second look, and no advice";
+pub const PASSES: &str = "a correct solution passes";
 
-/// A follower that always truncates passes the graded tests, and gets advice. One that never
-/// truncates fails them, and the report names the same step.
-pub fn follow_advice(_: &CheckRun) -> Result<(), Problem> {
+/// A follower that always truncates passes the graded tests, but not the second look. One that
+/// never truncates fails them, and the report names the same step.
+pub fn follow_findings(_: &CheckRun) -> Result<(), Problem> {
     const STEP: &str = "a unit test of 2B, step 1 fails";
     let edition = edition_named("2023")?;
     let [election, part] = ["2A", "2B"].map(|name| edition.course.parts_named(name)[0]);
@@ -23,14 +23,16 @@ pub fn follow_advice(_: &CheckRun) -> Result<(), Problem> {
     write_part(&mut tree, "first", part)?;
     let solution = tree.sources.clone();
     let correct = test(&tree, edition, part)?;
-    require(correct.is_spared(), NO_ADVICE, &correct.output)?;
+    require(correct.has_passed, PASSES, &correct.output)?;
 
     tree.sources = keeping_entries_if("index <= self.snapshot_index", &solution)?;
-    let advised = test(&tree, edition, part)?;
-    let output = &advised.output;
-    require(advised.has_passed && !output.contains("FAIL"), "the verdict stays", output)?;
-    require(output.contains(STEP), "the advice names the step", output)?;
-    let replay = advised.replay().ok_or_else(|| format!("no scenario has failed:\n{output}"))?;
+    let found = test(&tree, edition, part)?;
+    let output = &found.output;
+    require(!found.has_passed && found.has_passed_graded_tests(), "only the look fails", output)?;
+    let has_praise = output.contains("PASS") || output.contains("100/100");
+    require(!has_praise, "the screen shows neither a pass nor full points", output)?;
+    require(output.contains(STEP), "the diagnosis names the step", output)?;
+    let replay = found.replay().ok_or_else(|| format!("no scenario has failed:\n{output}"))?;
     let (has_passed, report) =
         tree.work_tree.run_make(&Vec::from_iter(replay.split(' ').skip(1)))?;
     let is_explained = !has_passed && report.contains("it removes the entries from");
@@ -48,7 +50,7 @@ pub fn follow_advice(_: &CheckRun) -> Result<(), Problem> {
 
     tree.sources = keeping_entries_if("index <= self.last()", &solution)?;
     let failed = test(&tree, edition, part)?;
-    let is_named = !failed.has_passed && failed.output.contains(STEP);
+    let is_named = !failed.has_passed_graded_tests() && failed.output.contains(STEP);
     require(is_named, "a graded failure names the step", &failed.output)
 }
 
@@ -78,7 +80,7 @@ pub fn spare_learner(check: &CheckRun) -> Result<(), Problem> {
         write_part(&mut tree, learner, part)?;
         let result = test(&tree, edition, part)?;
         println!("{}: {result}", part.name);
-        require(result.is_spared(), NO_ADVICE, &result.output)?;
+        require(result.has_passed, PASSES, &result.output)?;
     }
     Ok(())
 }

@@ -1,102 +1,79 @@
-//! Checks that seeds do what they did in the last release, except for the listed changes. Students
-//! and staff exchange seeds, and rely on the changelog to tell whether a seed still means the same
-//! run.
+//! Checks that no seed changes its run by accident. Students and staff exchange seeds, so within a
+//! version each must keep its run.
 
-use super::compatibility::{lines_with_reasons, read_from_last_release};
 use crate::problem::Problem;
 use crate::reached;
-use checks::tree::{about, read_text, write_file};
+use checks::tree::{read_text, write_file};
 use course::{Edition, root};
 use handout::editions;
 use staff::results::Results;
-use staff::work_tree::target_directory;
 use std::collections::BTreeMap;
 
-const CHANGES: &str = "checks/earlier/changed-seeds.txt";
-
-/// The name of the hashes in a release's archive.
-const RECORD_FILE: &str = "seeds.txt";
+/// Each line contains an edition, a test and a hash.
+const FILE: &str = "checks/seeds.txt";
+const HEADING: &str = "# The hash of seed 0 of each test. `make rewrite` adds the missing lines.\n";
 
 /// The hash of seed 0, by test.
 type Hashes = BTreeMap<String, String>;
 
-/// Compares the runs with seed 0 with the edition's hashes. Also writes these hashes for the next
-/// release.
-pub fn compare_with_release(results: &Results, edition: &str) -> Result<(), Problem> {
-    let expected = read_expected(edition)?;
-    let lines: String = expected.iter().map(|(test, hash)| format!("{test} {hash}\n")).collect();
-    write_file(&target_directory().join("seeds").join(edition).join(RECORD_FILE), lines)?;
-
+/// Compares the runs with seed 0 with the edition's hashes. A hunt has no hash.
+pub fn compare(results: &Results, edition: &str) -> Result<(), Problem> {
     let first_runs = results.all_of_kit().filter(|(_, run)| run.seed == 0);
-    let found: Vec<_> = first_runs.map(|(test, run)| (test, run.hash())).collect();
-    Problem::of(&differences(&expected, &found, edition))
+    let of_tests = first_runs.filter(|(test, _)| !test.starts_with("hunt_"));
+    let found: Vec<_> = of_tests.map(|(test, run)| (test, run.hash())).collect();
+    Problem::of(&differences(&read(edition)?, &found))
 }
 
-/// Returns the tests that the last release lacks. Nobody relies on their seeds yet.
-pub fn unreleased_tests(edition: &Edition) -> Result<Vec<&str>, Problem> {
-    let released = read_from_last_release(edition.name(), RECORD_FILE)?;
-    let released = expected_hashes(&released, "", edition.name())?;
-    let tests = edition.course.tests().filter(|(part, _)| !part.is_hunt());
-    let tests = tests.map(|(_, test)| test.name.as_str());
-    Ok(tests.filter(|test| !released.contains_key(*test)).collect())
+/// Returns the tests without a hash: new ones, and those whose run was changed on purpose.
+pub fn unrecorded_tests(edition: &Edition) -> Result<Vec<&str>, Problem> {
+    let recorded = read(edition.name())?;
+    Ok(tests_of(edition).filter(|test| !recorded.contains_key(*test)).collect())
 }
 
-/// Lists the present hash of each unreleased test. If the hash of a released test has changed, a
-/// person must list it with the reason.
-pub fn record_new_tests() -> Result<(), Problem> {
-    let mut lines = String::new();
+pub fn record_missing() -> Result<(), Problem> {
+    let mut text = HEADING.to_owned();
     for edition in editions::all()? {
-        let new = unreleased_tests(edition)?;
-        if new.is_empty() {
-            continue;
+        let mut hashes = read(edition.name())?;
+        let missing = unrecorded_tests(edition)?;
+        if !missing.is_empty() {
+            for (test, run) in reached::simulate(edition, &missing, 1, "--optimized=0")?.all() {
+                let hash = run.hash().ok_or_else(|| format!("seed 0 of {test} has no hash"))?;
+                hashes.insert(test.to_owned(), format!("{hash:016x}"));
+            }
         }
-        for (test, run) in reached::simulate(edition, &new, 1, "--optimized=0")?.all() {
-            let hash = run.hash().ok_or_else(|| format!("seed 0 of {test} has no hash"))?;
-            lines += &format!("{} {test} {hash:016x}\n", edition.name());
-        }
+        text.extend(
+            hashes.iter().map(|(test, hash)| format!("{} {test} {hash}\n", edition.name())),
+        );
     }
-    let file = root().join(CHANGES);
-    Ok(write_file(&file, with_new_tests(&read_text(&file)?, &lines))?)
+    Ok(write_file(&root().join(FILE), text)?)
 }
 
-/// Replaces the paragraph on new tests with one that has these lines.
-fn with_new_tests(changes: &str, lines: &str) -> String {
-    const REASON: &str = "# These tests are new.";
-    let new = (!lines.is_empty()).then(|| format!("{REASON}\n{lines}"));
-    let others = changes.split("\n\n").filter(|paragraph| !paragraph.starts_with(REASON));
-    let paragraphs = Vec::from_iter(others.chain(new.as_deref()).map(str::trim_end));
-    paragraphs.join("\n\n") + "\n"
+fn tests_of(edition: &Edition) -> impl Iterator<Item = &str> {
+    let tests = edition.course.tests().filter(|(part, _)| !part.is_hunt());
+    tests.map(|(_, test)| test.name.as_str())
 }
 
-fn read_expected(edition: &str) -> Result<Hashes, Problem> {
-    let released = read_from_last_release(edition, RECORD_FILE)?;
-    let changes = read_text(&root().join(CHANGES))?;
-    Ok(expected_hashes(&released, &changes, edition).map_err(about(CHANGES.as_ref()))?)
+fn read(edition: &str) -> Result<Hashes, String> {
+    Ok(hashes_in(&read_text(&root().join(FILE))?, edition))
 }
 
-fn expected_hashes(released: &str, changes: &str, edition: &str) -> Result<Hashes, String> {
-    let changes = lines_with_reasons(changes)?;
-    let changes = changes.iter().filter_map(|line| line.strip_prefix(edition)?.strip_prefix(' '));
-    let mut hashes = Hashes::new();
-    for line in released.lines().chain(changes) {
-        let (test, hash) = line.split_once(' ').ok_or(format!("`{line}` lacks its hash"))?;
-        hashes.insert(test.to_owned(), hash.to_owned());
-    }
-    Ok(hashes)
+fn hashes_in(text: &str, edition: &str) -> Hashes {
+    let lines = text.lines().filter_map(|line| line.strip_prefix(edition)?.strip_prefix(' '));
+    let rows = lines.filter_map(|line| line.split_once(' '));
+    rows.map(|(test, hash)| (test.to_owned(), hash.to_owned())).collect()
 }
 
-fn differences(expected: &Hashes, found: &[(&str, Option<u64>)], edition: &str) -> Vec<String> {
+fn differences(expected: &Hashes, found: &[(&str, Option<u64>)]) -> Vec<String> {
     if found.is_empty() {
         return vec![String::from("no test has run with seed 0")];
     }
     let difference = |(test, hash): &(&str, Option<u64>)| {
         let Some(hash) = hash else { return Some(format!("seed 0 of {test} has no hash")) };
-        let hash = format!("{hash:016x}");
         match expected.get(*test) {
-            Some(known) if *known == hash => None,
+            Some(known) if *known == format!("{hash:016x}") => None,
             Some(_) => Some(format!(
-                "seed 0 of {test} has changed; if that is intended, add `{edition} {test} {hash}` \
-                 and the reason to {CHANGES}"
+                "seed 0 of {test} has changed; if that is intended, delete its lines in {FILE}, \
+                 and run `make rewrite`"
             )),
             None => Some(format!("seed 0 of {test} is not recorded; run `make rewrite`")),
         }
@@ -105,22 +82,11 @@ fn differences(expected: &Hashes, found: &[(&str, Option<u64>)], edition: &str) 
 }
 
 #[test]
-fn only_a_released_or_a_listed_hash_passes() {
-    let released = "a 0000000000000001\nb 0000000000000002\n";
-    let changes = "# Why.\n2023 b 0000000000000003\n2026 c 0000000000000004\n";
-    let expected = expected_hashes(released, changes, "2023").expect("valid");
-    let count = |found: &[(&str, Option<u64>)]| differences(&expected, found, "2023").len();
+fn only_the_recorded_hash_of_the_edition_passes() {
+    let text = "2023 a 0000000000000001\n2023 b 0000000000000003\n2026 c 0000000000000004\n";
+    let expected = hashes_in(text, "2023");
+    let count = |found: &[(&str, Option<u64>)]| differences(&expected, found).len();
     assert_eq!(count(&[("a", Some(1)), ("b", Some(3))]), 0);
     assert_eq!(count(&[("a", None), ("b", Some(2)), ("c", Some(4))]), 3);
     assert_eq!(count(&[]), 1);
-    assert!(expected_hashes(released, "2023 b 3", "2023").is_err());
-}
-
-#[test]
-fn the_hashes_of_new_tests_are_replaced() {
-    let listed = "# Why.\n2023 a 1\n";
-    let first = with_new_tests(listed, "2023 b 2\n");
-    assert_eq!(first, "# Why.\n2023 a 1\n\n# These tests are new.\n2023 b 2\n");
-    assert_eq!(with_new_tests(&first, "2023 b 3\n"), first.replace("b 2", "b 3"));
-    assert_eq!(with_new_tests(&first, ""), listed);
 }

@@ -4,7 +4,6 @@ use super::learners::patched;
 use super::{CheckRun, trees};
 use crate::places;
 use crate::problem::Problem;
-use crate::tested_part::TestedPart;
 use checks::reports::excerpt::{begins_entry, has_label};
 use checks::reports::{self, REWRITE, StoredReport};
 use checks::tree::{read_text, replace_file, root, sources};
@@ -168,7 +167,7 @@ fn run(report: &StoredReport, work_tree: &WorkTree) -> Result<String, String> {
     remove(&work_tree.build.join("editions"))?;
     for edition in editions::all()? {
         for part in &edition.course.parts {
-            TestedPart::forget_look(work_tree, edition, part);
+            let _ = std::fs::remove_file(edition.look_in(&work_tree.build, part));
         }
     }
     let edition = report.edition.as_ref().map(|name| format!("EDITION={name}"));
@@ -191,14 +190,14 @@ fn required_label(report: &StoredReport, printed: &str) -> &'static str {
         return "seconds";
     }
     let has = |label| printed.lines().any(|line| has_label(line, label));
-    if report.bug.is_none() || has("warning") || has("advice") {
+    if report.bug.is_none() || has("warning") {
         return "PASS";
     }
     if has("PANIC") { "PANIC" } else { "FAIL" }
 }
 
-/// Replaces the sources of a planted tree with ones that do not count the bug's firings. The runner
-/// would warn that grading refuses the counter.
+/// Replaces the sources of a planted tree with ones that do not count the bug's firings, so
+/// that the quoted lines are those of an exercise.
 fn without_counter(mut tree: Tree, sources: Tree) -> Tree {
     tree.retain(|path, _| !path.ends_with("src/planted.rs"));
     for (path, text) in sources {

@@ -148,7 +148,7 @@ fn check_hashes(
     if let Some(test) = tests.iter().find(|test| results.runs(test).is_empty()) {
         return Err(Problem::Found(format!("{test} has not run")));
     }
-    seed_hashes::compare_with_release(&results, edition.name())?;
+    seed_hashes::compare(&results, edition.name())?;
     println!("{} tests of {} have the recorded hashes", tests.len(), edition.name());
     Ok(tests.len())
 }

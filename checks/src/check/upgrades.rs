@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Commits, each with an edition.
-const RELEASES: [(&str, &str); 11] = [
+const RELEASES: [(&str, &str); 13] = [
     ("786efc8", "2023"),
     ("b2e19dd", "2023"),
     ("b2e19dd", "2026"),
@@ -25,6 +25,8 @@ const RELEASES: [(&str, &str); 11] = [
     ("39d43d2", "2026"),
     ("eeaa706", "2023"),
     ("eeaa706", "2026"),
+    ("46cd361", "2023"),
+    ("46cd361", "2026"),
 ];
 
 /// The files that the student changes, each with the folder that has the change if the kit has

@@ -13,7 +13,7 @@ fn parsed(line: &str) -> Result<Arguments, String> {
 fn every_setting_has_its_recorded_effect() {
     let calls = "check,check-all,quick,sweep,bench,\
         check-course,selftest,reached,zoo,zoo-check,zoo-correct,zoo-alarms,zoo-reach,\
-        zoo-schedules,zoo-hunt,zoo-advice,zoo-grades,zoo-rates,zoo-explain,zoo-several";
+        zoo-schedules,zoo-hunt,zoo-verdicts,zoo-grades,zoo-rates,zoo-explain,zoo-several";
     effects::compare("checks/src/cli/effects.txt", calls, parse);
 }
 

@@ -22,15 +22,8 @@ const SEEDS: u32 = 20;
 
 /// Variations that depart from a step's task on purpose, to show what a graded test tolerates. Each
 /// comes with the start of the name of a step test that it must fail.
-const EXPECTED_FAILURES: [(&str, &str); 3] = [
-    ("uneven-division", "step_3_the_shards_are_divided_evenly"),
-    ("term-0", "step_6_a_candidate_of_an_earlier_term_is_refused"),
-    ("term-0", "step_9_a_reply_from_a_later_term_unseats_the_leader"),
-];
-
-pub fn departs_from_a_step(variation: &str) -> bool {
-    EXPECTED_FAILURES.iter().any(|(name, _)| *name == variation)
-}
+const EXPECTED_FAILURES: [(&str, &str); 1] =
+    [("uneven-division", "step_3_the_shards_are_divided_evenly")];
 
 pub fn correct(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
     let mut specimens = runner.chosen(Kind::Correct, &arguments.names)?;

@@ -3,8 +3,8 @@
 //!
 //! It plays the policy's simulations, and leaves out its one run on real threads.
 
-use super::advice::{changed_parts, graded_part, held_out_bugs};
 use super::run::{ZooRunner, run};
+use super::verdicts::{changed_parts, graded_part, held_out_bugs};
 use crate::cli::Arguments;
 use crate::problem::Problem;
 use course::Part;

@@ -9,9 +9,8 @@ pub const CASES: &[fn(&Bench)] = &[in_a_clone];
 const ELECTION: &str = "raft/src/election.rs";
 
 /// The commands need only these files and folders. A whole clone would take much longer.
-const COPIED: [&str; 11] = [
+const COPIED: [&str; 10] = [
     ".gitignore",
-    "checks/earlier/accepted.txt",
     "kvraft",
     "mr",
     "raft",
@@ -33,7 +32,6 @@ fn in_a_clone(bench: &Bench) {
     clone.commit_all();
     add_a_bug(bench, &clone);
     pack_for_gradescope(bench, &clone);
-    record_a_release(bench, &clone);
     let fixes = clone
         .follow(&bench.pages.section("docs/ARCHITECTURE.md", "Corrections to the course's tests"));
     assert!(fixes.contains(".rs:"), "{fixes}");
@@ -61,14 +59,4 @@ fn pack_for_gradescope(bench: &Bench, clone: &Shell) {
     clone.follow(&bench.pages.section("docs/grading.md", "Gradescope"));
     // A zip file does not compress the names of its files.
     gradescope.run("grep -a -q raftlab/our-policy.toml autograder.zip");
-}
-
-fn record_a_release(bench: &Bench, clone: &Shell) {
-    clone.write("target/api.txt", "");
-    clone.write("target/seeds/2023/seeds.txt", "");
-    clone.follow(&bench.pages.section("docs/api.md", "Record a release"));
-    let packed = clone.run("tar -tzf \"$(git ls-files --others checks/earlier)\"");
-    for file in ["api.txt", "seeds.txt", ELECTION] {
-        assert!(packed.lines().any(|it| it == file), "the archive lacks {file}");
-    }
 }

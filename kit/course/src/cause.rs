@@ -17,7 +17,7 @@ pub enum CauseKind {
     /// The solution is certainly wrong.
     BrokenRule,
     Panic,
-    /// The test reached a `todo!`.
+    /// The test reached a `todo!`, or a message without a fact.
     OpenTask,
     /// Threads are waiting for each other, or a thread loops forever.
     Hang,
@@ -101,7 +101,9 @@ impl Cause {
     /// the place, because the same check may fail in many places of a scenario.
     pub fn key(&self) -> String {
         match &self.place {
-            Some(place) if self.is_panic() => format!("{} {place}", self.id),
+            Some(place) if self.is_panic() && !self.is(CauseId::MissingFacts) => {
+                format!("{} {place}", self.id)
+            }
             _ => self.id.clone(),
         }
     }
@@ -121,6 +123,8 @@ mod tests {
         };
         assert_eq!(check(CauseId::NoLeader, "one"), check(CauseId::NoLeader, "other"));
         assert_ne!(check(CauseId::NoLeader, "one"), check(CauseId::NoAgreement, "one"));
+        let task = Cause::new(CauseKind::OpenTask, CauseId::MissingFacts, "no fact");
+        assert_eq!(Cause { place: Some("tests/a.rs:4".into()), ..task.clone() }.key(), task.key());
     }
 
     #[test]

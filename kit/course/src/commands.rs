@@ -107,7 +107,7 @@ pub const COMMANDS: &[Command] = &[
     target("zoo-reach", Checks, "seeded patches"),
     target("zoo-schedules", Checks, "seeded patches"),
     target("zoo-hunt", Checks, "patches"),
-    target("zoo-advice", Checks, "patches"),
+    target("zoo-verdicts", Checks, "patches"),
     target("zoo-grades", Checks, "seeded patches"),
     target("zoo-rates", Checks, "patches"),
     target("zoo-explain", Checks, "patches"),

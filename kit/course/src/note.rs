@@ -34,6 +34,8 @@ pub enum NoteId {
     PanicAsCrash,
     /// A worker of MapReduce went on after its coordinator had ended.
     WorkerNeverReturns,
+    /// A test could not bring about the case that it checks, so its pass says nothing.
+    NothingMeasured,
     /// A scenario's own note, or a note whose id this kit does not know.
     #[default]
     #[serde(other)]
@@ -120,11 +122,10 @@ impl fmt::Display for Note {
 }
 
 impl MissingFact {
-    /// Names the message that has no fact, such as `the reply to Raft.RequestVote`.
-    pub fn message(&self) -> Option<String> {
+    /// The RPC whose requests or replies have no fact.
+    pub fn rpc(&self) -> Option<&str> {
         match self {
-            MissingFact::Request(rpc) => Some(rpc.clone()),
-            MissingFact::Reply(rpc) => Some(format!("the reply to {rpc}")),
+            MissingFact::Request(rpc) | MissingFact::Reply(rpc) => Some(rpc),
             MissingFact::Shards(_) => None,
         }
     }
@@ -133,8 +134,9 @@ impl MissingFact {
 impl fmt::Display for MissingFact {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            MissingFact::Request(rpc) => write!(formatter, "no fact for {rpc}"),
+            MissingFact::Reply(rpc) => write!(formatter, "no fact for the reply to {rpc}"),
             MissingFact::Shards(text) => formatter.write_str(text),
-            _ => write!(formatter, "no fact for {}", self.message().unwrap_or_default()),
         }
     }
 }

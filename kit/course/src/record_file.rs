@@ -196,7 +196,8 @@ mod tests {
 
     fn header() -> RecordHeader {
         let log_filter = "raft=debug".parse().ok();
-        let request = TestRequest { log_filter, rules_required: true, ..TestRequest::default() };
+        let request =
+            TestRequest { log_filter, facts: crate::Facts::Required, ..TestRequest::default() };
         let header = RecordHeader::new("rejoin_2b", 417, &request);
         assert_eq!(header.request(), Ok(request));
         header

@@ -63,7 +63,8 @@ table! { OF_TESTS:
     MODES: Vec<Mode> = modes,
         row("MODE", "mode=", "stress hunt").flags_only_for("stress").always_inherited();
     LOG: LogFilter = log_filter, row("LOG", "", "runs").always_inherited();
-    RULES: String = |it| one_of(it, "required"), row("RULES", "", "runs").always_inherited();
+    RULES: String = |it| one_of(it, "required optional"),
+        row("RULES", "", "runs").always_inherited();
     EVENTS: bool = switch, row("EVENTS", "", "runs").always_inherited();
 }
 

@@ -14,11 +14,19 @@ pub struct StepRow {
     pub tasks: Vec<String>,
     /// The graded tests that must pass before the step is done.
     pub tests: Vec<String>,
+    /// The step's unit tests that ask for more than a correct solution must do, without the `step_`
+    /// and the number. The watch and a finish require them, but they never fail `make test`.
+    pub strict: Vec<String>,
     /// In an older table: the numbers of the page's hints that help with the step.
     pub hints: Vec<usize>,
 }
 
 impl StepRow {
+    /// Whether [`StepRow::strict`] lists the unit test with this path.
+    pub fn is_strict(&self, test: &str) -> bool {
+        self.strict.iter().any(|name| test.ends_with(&format!("::step_{}_{name}", self.number)))
+    }
+
     /// Returns the step of a task: the first one that lists the most specific of the task's names.
     pub fn of_task<'s>(steps: &'s [StepRow], names: &[String]) -> Option<&'s StepRow> {
         names.iter().find_map(|name| steps.iter().find(|step| step.tasks.contains(name)))

@@ -12,6 +12,7 @@ use crate::settings::OF_SIMULATION;
 use crate::simulation::changes_a_seed;
 use crate::{LogFilter, Mode, Seeds, Simulation};
 use reader::VariableReader;
+use serde::{Deserialize, Serialize};
 use std::env;
 use std::ffi::OsString;
 use std::num::NonZeroU32;
@@ -63,9 +64,8 @@ pub struct TestRequest {
     pub memory_mib: Option<NonZeroU32>,
     /// The [settings](OF_SIMULATION) of a simulation, set by users.
     pub simulation: Simulation,
-    /// `RULES=required`, set by users: whether a solution fails if its messages report no facts.
-    /// Without facts, the rules of the paper cannot be checked.
-    pub rules_required: bool,
+    /// `RULES`, set by users: which facts a solution must provide.
+    pub facts: Facts,
     /// `EVENTS`, set by users: whether a run on the OS also writes all events next to the log.
     /// Otherwise it writes only the last events, and only if it fails.
     pub events: bool,
@@ -111,6 +111,20 @@ pub struct TestRequest {
     /// `LAB_SCENARIO`, set by users of `cargo test`: the file with the scenario that a hunt plays
     /// instead of generating one.
     pub scenario: Option<PathBuf>,
+}
+
+/// The facts without which a test fails. A missing fact turns invariants off, so it could otherwise
+/// hide a bug.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Facts {
+    /// Those of the messages between Raft's servers.
+    #[default]
+    OfMessages,
+    /// `required`: the facts about shards too.
+    Required,
+    /// `optional`: none, for a protocol that facts cannot describe.
+    Optional,
 }
 
 /// What a simulation does with the solution's view (`labrpc::view`).
@@ -237,7 +251,7 @@ impl TestRequest {
             (ENDS_REPEATS, flag(self.ends_repeats)),
             (PLAYS_ON, flag(self.plays_on)),
             (EVERY_SEED, flag(self.every_seed)),
-            (RULES, self.rules_required.then(|| OsString::from(RULES_REQUIRED))),
+            (RULES, text(self.facts.word())),
             (EVENTS, flag(self.events)),
             (VIEWS, text(self.views.word())),
         ];
@@ -275,7 +289,16 @@ impl Views {
     }
 }
 
-const RULES_REQUIRED: &str = "required";
+impl Facts {
+    /// The value of `RULES`, unless this is the default.
+    pub fn word(self) -> Option<&'static str> {
+        match self {
+            Facts::OfMessages => None,
+            Facts::Required => Some("required"),
+            Facts::Optional => Some("optional"),
+        }
+    }
+}
 
 /// The value of variables that only need to be set.
 const FLAG_VALUE: &str = "1";

@@ -59,6 +59,11 @@ impl CheckFailure {
         failure.with_evidence(broken.evidence).at_index(broken.index)
     }
 
+    /// The failure of a solution that lacks something which no `todo!` marks.
+    pub(crate) fn of_open_task(id: CauseId, text: String) -> CheckFailure {
+        CheckFailure::with_cause(Cause::new(CauseKind::OpenTask, id, &text), text)
+    }
+
     fn with_cause(cause: Cause, message: String) -> CheckFailure {
         let (evidence, index, leader_statuses, names_a_rule) = Default::default();
         CheckFailure(Box::new(Details {

@@ -36,7 +36,7 @@ pub struct TestArguments {
     /// Whether failures are only counted, without the work that their reports need.
     pub skips_reports: bool,
     /// Whether a part that passes gets no second look.
-    pub skips_advice: bool,
+    pub skips_look: bool,
     /// Whether to show the lines that the solution prints.
     pub shows_printed: bool,
     /// Whether the student's scenarios run with the parts that the selectors name.
@@ -121,7 +121,7 @@ pub struct ShownRun {
 pub struct WatchSettings {
     pub jobs: Option<NonZeroU32>,
     pub optimized: Option<bool>,
-    pub skips_advice: bool,
+    pub skips_look: bool,
 }
 
 /// The log to print, and the part of it to show.

@@ -182,8 +182,8 @@ fn watch(call: &Call) -> Result<Command, String> {
     let (words, part) = selection(call)?;
     let jobs = call.get(settings::JOBS);
     let optimized = call.get(settings::OPTIMIZED);
-    let skips_advice = call.get(settings::ADVICE) == Some(false);
-    Ok(Command::Watch(words, part, WatchSettings { jobs, optimized, skips_advice }))
+    let skips_look = call.get(settings::ADVICE) == Some(false);
+    Ok(Command::Watch(words, part, WatchSettings { jobs, optimized, skips_look }))
 }
 
 /// Returns the words that select tests, and the part to which these must belong. Without such

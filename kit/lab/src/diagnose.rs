@@ -175,7 +175,8 @@ impl Inquiry<'_> {
         let part = *edition().course.parts_named(self.selected.part.in_course()).first()?;
         let crates = part.student_crates().into_iter().rev();
         let mut crates = crates.take_while(|_| interrupt.signal().is_none());
-        crates.find_map(|name| test_steps(name, part, &interrupt, &self.built.artifacts).failed)
+        let artifacts = &self.built.artifacts;
+        crates.find_map(|name| test_steps(name, part, &interrupt, artifacts).any_failed().cloned())
     }
 
     /// Simulates the seed that fails like a run on real threads again, and keeps it with its log.

@@ -4,11 +4,12 @@
 mod verdict;
 
 use crate::exit::{CommandError, Exit};
+use crate::findings::run_in;
 use crate::report::console::Console;
 use crate::text::{printable, short, without_controls};
 use crate::user_files;
-use course::SortedMap;
 use course::settings::ExportFormat;
+use course::{Run, SortedMap};
 use std::fmt::Write;
 use std::path::Path;
 use trace::EventKind;
@@ -16,12 +17,24 @@ use trace::file::{self, AnnotatedTrace, Trace};
 use verdict::Verdict;
 use viewer::{perfetto, shiviz};
 
-/// Reads the file and prints a summary. The exit code reports a failure if a rule is broken.
+/// Reads the file and prints a summary. The exit code says whether the run has failed.
 pub fn events(path: &Path) -> Result<Exit, CommandError> {
     let trace = read(path)?;
     let verdict = Verdict::of(&trace);
-    Console::open().print(&without_controls(&format!("{}{verdict}", summary(&trace))));
-    Ok(if verdict.is_failure() { Exit::Failed } else { Exit::Passed })
+    let mut text = format!("{}{verdict}", summary(&trace));
+    // A process that dies writes no last event, but the runner keeps its outcome beside the file.
+    let folder = path.parent().filter(|_| path.ends_with(file::NAME) && !verdict.is_failure());
+    let is_this_failure = |run: &Run| run.seed == trace.header.seed && run.verdict.is_failure();
+    let unrecorded = folder.and_then(run_in).filter(is_this_failure);
+    text.extend(unrecorded.iter().map(|run| format!("  the run failed: {}\n", run.in_brief())));
+    Console::open().print(&without_controls(&text));
+    Ok(match trace.cut_off {
+        _ if verdict.is_failure() || trace.has_unread_failure || unrecorded.is_some() => {
+            Exit::Failed
+        }
+        Some(_) => Exit::Undecided,
+        None => Exit::Passed,
+    })
 }
 
 /// Writes the events for another viewer next to the file, and explains how to open them there.

@@ -64,6 +64,11 @@ fn finish_part(
     if let Some(exit) = stop_at_unfinished_step(&position, &code)? {
         return Ok(exit);
     }
+    let colors = Console::open_plain().colors;
+    if let Some(text) = grading::refusal(&grading::findings(), [part].into_iter(), colors) {
+        print(&text);
+        return Ok(Exit::Failed);
+    }
     let stages = stages::of(course, part, arguments)?;
     let reminders = failures_out_of_reach(course, part, &stages);
     if let Some(stop) = (Play { course, part, code: &code, stages: &stages, invalid }).run()? {
@@ -81,7 +86,7 @@ fn finish_part(
         return Ok(Exit::Undecided);
     }
     Progress::set_finish(&kept_runs::folder()?, part, Finish::new(code, None));
-    print(&grading::all_warnings(root()));
+    print(&grading::all_warnings());
     print(&reminders);
     if let Some(command) = stages::further_search(&stages) {
         print(&format!("more  {command} tries scenarios that were not tried now\n"));

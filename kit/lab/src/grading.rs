@@ -1,19 +1,46 @@
-//! Warns about the parts of a solution that grading would refuse or ignore. The warnings change
-//! neither the points nor the exit code.
+//! In a class's handout, finds the code that grading would refuse, which fails the tests, and the
+//! changes that it would ignore, which get a warning. Nobody grades any other tree.
 
+use crate::report::color::Colors;
 use crate::text::printable;
-use course::MAKE;
+use course::{MAKE, Part, RunVerdict, root};
 use labos::files::with_slashes;
-use restrictions::{Finding, MAX_SOURCE_BYTES, MAX_SOURCE_FILES, Problem};
+use restrictions::{Finding, MAX_SOURCE_BYTES, MAX_SOURCE_FILES, Originals, Problem};
 use serde::Serialize;
-use std::path::Path;
 
 /// How many lines follow the heading in a summary, which has to fit on a small screen.
 const SUMMARY_LINES: usize = 3;
 
+pub fn findings() -> Vec<Finding> {
+    if Originals::read(root()).is_of_class() { restrictions::check(root()) } else { Vec::new() }
+}
+
+/// Returns the errors and the verdict, if grading would refuse a crate that these parts use.
+pub fn refusal<'p>(
+    findings: &[Finding],
+    parts: impl Iterator<Item = &'p Part>,
+    colors: Colors,
+) -> Option<String> {
+    let crates = Vec::from_iter(parts.flat_map(Part::student_crates));
+    let is_used = |finding: &Finding| crates.iter().any(|name| finding.file.starts_with(name));
+    let mut refused = findings.to_vec();
+    refused
+        .retain(|it| it.problem.is_refused() && (is_used(it) || it.problem == Problem::TooLarge));
+    if refused.is_empty() {
+        return None;
+    }
+    let lines: String = refused.iter().map(line).collect();
+    Some(format!(
+        "error: a class does not allow this (docs/start-here.md#what-you-may-change):\n{lines}{}\
+         {}  grading would give this code no points\n",
+        remedy(&refused),
+        colors.paint(RunVerdict::Fail, RunVerdict::Fail)
+    ))
+}
+
 /// Lists all warnings after an empty line. The text is empty if there are none.
-pub fn all_warnings(workspace: &Path) -> String {
-    let findings = restrictions::check(workspace);
+pub fn all_warnings() -> String {
+    let findings = findings();
     if findings.is_empty() {
         return String::new();
     }
@@ -63,7 +90,7 @@ fn remedy(findings: &[Finding]) -> &'static str {
 /// Returns the stable id of a problem, and a sentence about it.
 fn describe(problem: &Problem) -> (&'static str, String) {
     match problem {
-        Problem::Static => ("static", "static is not allowed; use a field or a const".into()),
+        Problem::Static => ("static", "this static can change; use a field instead".into()),
         Problem::Unsafe => ("unsafe", "unsafe is not allowed".into()),
         Problem::Hidden(path) => ("hidden", format!("{path} is not allowed outside unit tests")),
         Problem::AddedCrate(name) => {

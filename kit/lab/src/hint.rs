@@ -47,7 +47,7 @@ pub fn of(
         }
         return Ok(of_step(part, number, failure_in_step(part, number)?.as_ref(), level));
     }
-    if let Some(step) = kept_runs::advised_step().filter(|_| place.part.is_none()) {
+    if let Some(step) = kept_runs::failed_step().filter(|_| place.part.is_none()) {
         let part = part_named(course, &step.part)?;
         check_number(part, step.number)?;
         return Ok(of_step(part, step.number, Some(&step.failure), level));

@@ -12,7 +12,7 @@ use course::{MAKE, root};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-const ADVISED_STEP_FILE: &str = "advised-step.json";
+const FAILED_STEP_FILE: &str = "failed-step.json";
 
 /// Returns the folder in which the runner keeps the files of runs.
 pub fn folder() -> Result<PathBuf, CommandError> {
@@ -49,7 +49,7 @@ pub fn latest_test_and_run() -> Option<(String, String)> {
 
 pub fn latest() -> Result<PathBuf, CommandError> {
     let latest = Artifacts::latest_in(&folder()?);
-    if let Some(FailedStep { part, number, .. }) = advised_step() {
+    if let Some(FailedStep { part, number, .. }) = failed_step() {
         return Err(CommandError::from(say!(
             "the last diagnosis is about a unit test of {part}, step {number}, which keeps no run. \
              Try {MAKE} hint",
@@ -62,15 +62,15 @@ pub fn latest() -> Result<PathBuf, CommandError> {
 }
 
 /// Makes a step test the subject of commands without arguments, until another run is kept.
-pub fn set_advised_step(artifacts: &Artifacts, step: &FailedStep) -> io::Result<()> {
+pub fn set_failed_step(artifacts: &Artifacts, step: &FailedStep) -> io::Result<()> {
     artifacts.forget_latest();
-    fs::write(artifacts.root.join(ADVISED_STEP_FILE), serde_json::to_vec(step)?)
+    fs::write(artifacts.root.join(FAILED_STEP_FILE), serde_json::to_vec(step)?)
 }
 
 /// Returns the step test that the last diagnosis was about, unless the code has changed since.
-pub fn advised_step() -> Option<FailedStep> {
+pub fn failed_step() -> Option<FailedStep> {
     let folder = folder().ok().filter(|folder| !Artifacts::latest_in(folder).exists())?;
-    let file = folder.join(ADVISED_STEP_FILE);
+    let file = folder.join(FAILED_STEP_FILE);
     let written = file.metadata().ok()?.modified().ok()?;
     let is_current = save_times(root()).iter().all(|(saved, _)| *saved <= written);
     serde_json::from_slice(&fs::read(file).ok()?).ok().filter(|_| is_current)

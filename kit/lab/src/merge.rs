@@ -9,28 +9,33 @@ use crate::report::table::table;
 use crate::report::{stress as report, terminal};
 use crate::run::results::{Results, RunSetup, TestResults};
 use crate::text::printable;
-use course::{MAKE, Mode, RunShare};
+use course::{MAKE, Mode, RunShare, path_in_command};
 use std::path::{Path, PathBuf};
 
 const MAX_LISTED_SHARES: usize = 20;
 
 pub fn merge(files: &[PathBuf], json: Option<&Path>) -> Result<Exit, CommandError> {
     let shares = files.iter().map(|file| Ok((file.as_path(), Results::read(file)?)));
-    let whole = merge_all(shares.collect::<Result<_, String>>()?)?;
+    let shares: Vec<(&Path, Results)> = shares.collect::<Result<_, String>>()?;
+    let files = Vec::from_iter(shares.iter().map(|(file, results)| (results.share, *file)));
+    let whole = merge_all(shares)?;
     if let Some(json) = open_json(json)? {
         json.write(&whole)?;
     }
     let colors = Colors::for_stdout();
-    let unfinished = unfinished_share_lines(&whole);
-    let exit = if unfinished.is_empty() { whole.exit_of_search() } else { Exit::KitFault };
+    let unfinished = unfinished_share_lines(&whole, &files);
+    let exit = match whole.exit_of_search() {
+        Exit::Passed if !unfinished.is_empty() => Exit::Undecided,
+        exit => exit,
+    };
     let table = table(&whole.tests, true, colors, terminal::width());
     let failures = whole.tests.iter().flat_map(|test| &test.failures);
     let scenarios = failures.filter_map(|it| it.shortest.scenario.as_ref());
     let lines = scenarios.flat_map(|scenario| [""].into_iter().chain(scenario.text.lines()));
     let scenarios: String = lines.map(|line| format!("{}\n", printable(line))).collect();
-    let mut text = table + &scenarios + "\n" + &report::final_summary(&whole, exit, colors);
+    let mut text = table + &scenarios + "\n";
     unfinished.iter().for_each(|line| text += &format!("{line}\n"));
-    Console::open().print(&text);
+    Console::open().print(&(text + &report::final_summary(&whole, exit, colors)));
     Ok(exit)
 }
 
@@ -86,7 +91,7 @@ fn first_mismatch(one: &Results, other: &Results) -> Option<String> {
 }
 
 /// Returns a line for each unfinished share, with the command that finishes it.
-fn unfinished_share_lines(whole: &Results) -> Vec<String> {
+fn unfinished_share_lines(whole: &Results, files: &[(RunShare, &Path)]) -> Vec<String> {
     let RunSetup { asked, runs, settings, hunt_from, .. } = &whole.setup;
     // A hunt ends at its first failure, whatever the other shares find.
     if whole.is_hunt() && whole.exit_by_failures() != Exit::Passed {
@@ -115,10 +120,19 @@ fn unfinished_share_lines(whole: &Results) -> Vec<String> {
     let settings: String = settings.iter().map(|setting| format!(" {setting}")).collect();
     let line = |share| {
         let asked = asked.join(" ");
-        format!(
-            "share {share} is missing or unfinished: {MAKE} {command} TEST=\"{asked}\"{number}\
-             {seed}{mode}{settings} SHARD={share} JSON=file"
-        )
+        let command = format!(
+            "{MAKE} {command} TEST=\"{asked}\"{number}{seed}{mode}{settings} SHARD={share}"
+        );
+        let part = whole.run_numbers_of(share);
+        let has_runs = |test: &TestResults| test.done.gaps_within(part.clone()) != [part.clone()];
+        let file = files.iter().find(|(of, _)| *of == share).map(|(_, file)| path_in_command(file));
+        let file = file.unwrap_or_else(|| String::from("file"));
+        // A hunt keeps no counts from which it could resume.
+        let resume = if whole.is_hunt() { "" } else { " RESUME=1" };
+        match whole.tests.iter().any(has_runs) {
+            true => format!("share {share} is unfinished: {command}{resume} JSON={file}"),
+            false => format!("share {share} is missing: {command} JSON={file}"),
+        }
     };
     let mut lines: Vec<String> =
         whole.share.all().filter(is_unfinished).take(MAX_LISTED_SHARES + 1).map(line).collect();

@@ -57,8 +57,8 @@ fn offers(course: &Course, position: &Position, open: &[Task]) -> String {
     let workspace = root();
     let mut text = String::new();
     let name = position.part.student_crate();
-    let has_passed = position.need == Need::Nothing
-        || position.look.as_ref().is_some_and(Look::leaves_only_finish);
+    let has_passed =
+        position.need == Need::Nothing || position.look.as_ref().is_some_and(Look::has_passed);
     if has_passed && crates_with_stale_allow(workspace, open).contains(&name) {
         let what = say!(
             "{name} has no tasks left: delete #![allow(unused, ...)] in its lib.rs",
@@ -77,7 +77,7 @@ fn offers(course: &Course, position: &Position, open: &[Task]) -> String {
     if position.need == Need::Nothing {
         text.extend(real_run(course, position.part).map(RealRun::offer));
     }
-    text + &crate::grading::all_warnings(workspace)
+    text + &crate::grading::all_warnings()
 }
 
 /// Returns the command that runs a finished part. At the end of the course, that is the cluster.

@@ -300,7 +300,7 @@ fn stored_scenario(choices: &Path, header: &ChoicesHeader) -> Result<PathBuf, Co
 }
 
 fn last_simulated(arguments: &TestArguments) -> Result<(String, u64), CommandError> {
-    if kept_runs::advised_step().is_some() {
+    if kept_runs::failed_step().is_some() {
         kept_runs::latest()?;
     }
     let last = kept_runs::latest_test_and_run().filter(|_| arguments.request.seeds.is_none());

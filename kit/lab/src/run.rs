@@ -21,6 +21,5 @@ pub mod runner;
 pub mod schedule;
 pub mod seed_batch;
 pub mod simulate;
-pub mod turns;
 pub mod unit_tests;
 pub mod verdict;

@@ -1,80 +1,120 @@
 //! The second look: after a part's graded tests have passed, `lab test` and the watch spend a few
-//! seconds on the step tests and on the shortest stages of a finish.
+//! seconds on the step tests and on the shortest stages of a finish. A finding fails the command.
 //!
-//! What it finds is advice. It begins when the verdict is printed and the JSON is written, and it
-//! changes neither the exit code nor the points.
-//!
-//! It blames no solution that `lab finish` accepts, because it runs only tests and seeds that a
-//! finish runs too. It also drops each failure that may be due to the machine or to chance. A
-//! finding is never repeated from memory: its test runs again, so that its command works.
+//! The look blames no solution that `lab finish` accepts, because it runs only tests and seeds that
+//! a finish runs too. It also sets aside each failure that a correct solution can cause
+//! ([`Doubt`](crate::look::Doubt)). Its size is counted in work, so a busy machine only delays it.
 
-mod advice;
 mod search;
 mod stages;
+mod words;
+
+pub use words::turned_off;
 
 use crate::arguments::TestArguments;
 use crate::exit::{CommandError, Exit};
+use crate::language::say;
 use crate::look::{Look, inputs_of};
 use crate::report::console::Console;
 use crate::run::cargo::Cargo;
-use crate::run::interrupt::{Interrupt, was_interrupted};
+use crate::run::interrupt::Interrupt;
 use crate::run::marks::{is_built_in_background, is_kit_compiled};
 use crate::run::profile::Profile;
-use crate::scenario_files::InvalidFile;
-use crate::select::{SelectedTest, parts_of};
-use crate::session::selected;
+use crate::select::SelectedTest;
 use crate::sources::is_unedited_reference;
-use crate::test::{has_second_look, test, test_selected};
-use crate::{kept_runs, next};
 use course::{Course, Part};
-use search::{Skipped, search};
+use search::{Search, Shown};
 
-/// Runs the selected tests. If all pass, takes a second look at each part that has run completely,
-/// and says what to do next.
-pub fn test_and_advise(
-    course: &Course,
-    arguments: &TestArguments,
-    invalid: &[InvalidFile],
-) -> Result<Exit, CommandError> {
-    if !has_second_look(arguments) {
-        return test(course, arguments, invalid);
-    }
-    let tests = selected(course, arguments)?;
-    let parts = parts_of(course).filter(|part| is_whole(part, &tests));
-    let parts: Vec<(&Part, String)> = parts.map(|part| (part, inputs_of(part))).collect();
-    let exit = test_selected(course, arguments, tests.clone(), invalid)?;
-    if exit != Exit::Passed {
-        return Ok(exit);
-    }
-    let common = arguments_after(arguments, &tests);
-    let mut looks = Vec::new();
-    for &(part, ref inputs) in &parts {
-        let look = take(course, part, inputs, &common);
-        // The diagnosis names the next step. The later parts would mostly show the same bug.
-        if look.as_ref().is_some_and(Look::has_findings) {
-            return Ok(exit);
-        }
-        let may_go_on = look.as_ref().is_some_and(Look::leaves_only_finish);
-        looks.push((part, look));
-        if !may_go_on {
-            break;
-        }
-    }
-    let later = Vec::from_iter(parts[looks.len()..].iter().map(|(part, _)| part.name.as_str()));
-    if !later.is_empty() {
-        print(&advice::skipped_too(&later));
-    }
-    print(&next::after_test(course, &looks));
-    Ok(exit)
+/// A look that is due if the part's graded tests pass.
+pub struct DueLook<'c> {
+    pub part: &'c Part,
+    /// The inputs with which the graded tests are built.
+    inputs: String,
 }
 
-/// Returns the arguments for the look after these graded tests. It chooses its own build, unless
-/// the user has chosen one, or the tests have used the optimized one.
-pub fn arguments_after(graded: &TestArguments, tests: &[SelectedTest]) -> TestArguments {
-    let was_optimized = Profile::of(graded, tests) == Profile::Optimized;
-    TestArguments {
-        optimized: was_optimized.then_some(true).or(graded.optimized),
-        ..graded.clone()
+/// A look, or the reason why it has no result.
+pub struct TakenLook<'c> {
+    pub part: &'c Part,
+    pub result: Result<Look, CommandError>,
+}
+
+impl<'c> DueLook<'c> {
+    /// Call this before the graded tests are built.
+    pub fn at(part: &'c Part) -> DueLook<'c> {
+        DueLook { part, inputs: inputs_of(part) }
+    }
+
+    /// Takes the look, and prints what it has tried. Unless it passes, it prints the verdict too.
+    pub fn take(
+        &self,
+        course: &Course,
+        graded: &TestArguments,
+        tests: &[SelectedTest],
+        interrupt: &Interrupt,
+    ) -> TakenLook<'c> {
+        let part = self.part;
+        let console = Console::open_plain();
+        let result = match self.search(course, graded, tests, interrupt) {
+            Ok((look, shown)) => {
+                console.print(&match shown {
+                    Some(shown) => words::failed(part, &shown, graded.is_stage, console.colors),
+                    None => words::passed(course, part, &look),
+                });
+                Ok(look)
+            }
+            Err(error) => {
+                console.print(&words::unfinished(part, &error, console.colors));
+                Err(error)
+            }
+        };
+        TakenLook { part, result }
+    }
+
+    fn search(
+        &self,
+        course: &Course,
+        graded: &TestArguments,
+        tests: &[SelectedTest],
+        interrupt: &Interrupt,
+    ) -> Result<(Look, Option<Shown>), CommandError> {
+        let part = self.part;
+        let is_optimized = Profile::of(graded, tests) == Profile::Optimized
+            || graded.optimized.unwrap_or_else(|| is_optimized_build_ready(part));
+        let is_long = match Look::read(part).filter(|earlier| earlier.inputs == self.inputs) {
+            Some(earlier) if earlier.has_passed() && (earlier.is_long || !is_optimized) => {
+                return self.check_inputs().map(|()| (earlier, None));
+            }
+            // A finding is tested again, so that its commands work. That of a long look must be
+            // reached in either build.
+            Some(earlier) => is_optimized || earlier.is_long,
+            None => is_optimized,
+        };
+        let common = &TestArguments { optimized: Some(is_optimized), ..graded.clone() };
+        let mut look = Look { inputs: self.inputs.clone(), is_long, ..Look::default() };
+        let shown = Search { course, part, common, interrupt }.run(&mut look);
+        self.check_inputs()?;
+        let shown = shown?;
+        look.write(part);
+        Ok((look, shown))
+    }
+
+    /// The look compiles again, so after an edit it would not test the code that has passed.
+    fn check_inputs(&self) -> Result<(), CommandError> {
+        if inputs_of(self.part) == self.inputs {
+            return Ok(());
+        }
+        let message = say!("the code has changed since the tests began", "测试开始之后代码有改动");
+        Err(CommandError { exit: Exit::Undecided, message })
+    }
+}
+
+impl TakenLook<'_> {
+    pub fn exit(&self) -> Exit {
+        match &self.result {
+            Ok(look) if look.has_passed() => Exit::Passed,
+            Ok(_) => Exit::Failed,
+            Err(error) => error.exit,
+        }
     }
 }
 
@@ -85,64 +125,4 @@ fn is_optimized_build_ready(part: &Part) -> bool {
     is_kit_compiled(&part.package, Profile::Optimized, &target)
         && !is_built_in_background(&target)
         && !is_unedited_reference(part)
-}
-
-fn is_whole(part: &Part, tests: &[SelectedTest]) -> bool {
-    tests.iter().filter(|selected| selected.part.name == part.name).count() == part.tests.len()
-}
-
-/// Takes or continues the look at a part whose graded tests have passed, and prints its result.
-/// `inputs` are those with which the tests were built. Returns `None` if they have changed since.
-pub fn take(course: &Course, part: &Part, inputs: &str, common: &TestArguments) -> Option<Look> {
-    let mut look = Look::with_inputs(part, inputs);
-    let is_optimized = common.optimized.unwrap_or_else(|| is_optimized_build_ready(part));
-    let common = &TestArguments { optimized: Some(is_optimized), ..common.clone() };
-    // A faster build continues a look that has passed without it. A finding of a long look must
-    // be reached again in either build.
-    let has_passed = look.has_passed() && (look.is_long || !is_optimized);
-    if !has_passed {
-        look.is_long = is_optimized || look.is_long && look.failed_run.is_some();
-    }
-    let earlier_finding = look.failed_run.take();
-    let searched = match has_passed {
-        true => Ok(()),
-        false if was_interrupted() => Err(Skipped::Interrupted),
-        false => search(course, part, common, &mut look),
-    };
-    if inputs_of(part) != inputs {
-        print(&advice::skipped(part, &Skipped::Edited));
-        return None;
-    }
-    if let Err(why) = searched {
-        // A check that was cut off may look like a failure, so this command adds only passes.
-        if !look.steps.has_passed() {
-            look.steps = Default::default();
-        }
-        look.failed_run = earlier_finding;
-        look.is_complete = false;
-        print(&advice::skipped(part, &why));
-    } else {
-        print(&advice::of(course, part, &look, common.is_stage));
-        refer_to_finding(&look);
-    }
-    look.write(part);
-    Some(look)
-}
-
-/// Makes commands without arguments refer to the finding. If this fails, they take an earlier one.
-fn refer_to_finding(look: &Look) {
-    if !look.has_findings() {
-        return;
-    }
-    let Ok(artifacts) = Cargo::new(&Interrupt::default()).open_artifacts() else { return };
-    let kept = look.failed_run.as_ref().and_then(|run| run.files.as_ref());
-    let _ = match (kept, &look.steps.failed) {
-        (Some(kept), _) => artifacts.point_latest_at(kept),
-        (None, Some(step)) => kept_runs::set_advised_step(&artifacts, step),
-        (None, None) => Ok(()),
-    };
-}
-
-fn print(text: &str) {
-    Console::open_plain().print(text);
 }

@@ -60,7 +60,7 @@ fn find_kept(course: &Course, shown: &ShownRun) -> Result<PathBuf, CommandError>
     let word = match (name, seed) {
         (None, None) => {
             let latest = kept_runs::latest();
-            let is_free = latest.is_err() && kept_runs::advised_step().is_none();
+            let is_free = latest.is_err() && kept_runs::failed_step().is_none();
             return match Progress::kept().last_pass {
                 Some((test, seed)) if is_free && course.test(&test).is_some() => {
                     simulate(course, shown, &test, seed)

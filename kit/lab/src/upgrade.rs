@@ -97,7 +97,8 @@ mod tests {
 
     fn old_persister() -> String {
         let mut tar = std::process::Command::new("tar");
-        tar.args(["-xzOf", "checks/earlier/2026.1.tar.gz", PERSISTER]).current_dir(course::root());
+        tar.args(["-xzOf", "kit/lab/tests/stored/solutions.tar.gz"]).current_dir(course::root());
+        tar.arg(format!("solutions/2026.1/{PERSISTER}"));
         let output = tar.output().expect("tar runs");
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
         String::from_utf8(output.stdout).expect("a source is text")

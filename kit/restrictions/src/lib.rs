@@ -1,4 +1,4 @@
-//! What grading refuses in a solution, for grading itself and for the runner's warnings.
+//! What grading refuses in a solution, for grading itself and for the runner.
 //!
 //! Grading takes only the sources of the students' crates ([`is_source`]), refuses a `static` that
 //! can change ([`statics`]), and leaves the rest to the compiler: it forbids `unsafe`, and replaces
@@ -17,6 +17,7 @@ mod head;
 mod imports;
 mod items;
 mod library;
+mod mutable_types;
 mod names;
 mod originals;
 mod scan;
@@ -31,11 +32,12 @@ pub use head::Head;
 pub use imports::{Import, imports};
 pub use items::{Item, items};
 pub use library::{Source, library};
+pub use mutable_types::MutableTypes;
 pub use names::{RESTRICTED, Restricted};
 pub use originals::{Originals, hash};
 pub use scan::Scope;
 pub use solution::check;
-pub use statics::statics;
+pub use statics::{statics, with_proofs_for_statics};
 pub use tasks::{Task, tasks_in, with_lines_at_task, without_comments};
 pub use tokens::{Unreadable, tokens};
 

@@ -2,6 +2,7 @@
 //! ignore, and an upgrade finds out which files their owner has changed.
 
 use crate::{Finding, Problem};
+use course::Solutions;
 use std::fs;
 use std::path::{Component, Path, PathBuf};
 
@@ -45,6 +46,14 @@ impl Originals {
             }
         }
         originals
+    }
+
+    /// Whether the tree is a class's handout. A learner's own workspace was made with the answers,
+    /// an exercise has a planted bug, and a clone of the kit has no record.
+    pub fn is_of_class(&self) -> bool {
+        let has_answers = self.hashes.iter().any(|(path, _)| path == Path::new(Solutions::FILE));
+        let is_exercise = self.facts.contains(&("style".into(), "exercise".into()));
+        !self.hashes.is_empty() && !has_answers && !is_exercise
     }
 
     pub fn to_text(&self) -> String {

@@ -1,11 +1,11 @@
 //! Checks a whole solution: its files, its manifests, and the code that each library consists of.
 
 use crate::files::check_files;
-use crate::library::library;
+use crate::library::{Source, library};
 use crate::names::hidden_paths;
 use crate::originals::changed_originals;
 use crate::scan::{Scanned, Scope};
-use crate::{Finding, Problem, Unreadable, statics};
+use crate::{Finding, MutableTypes, Problem, Unreadable, statics};
 use course::{added_dependencies, student_crates};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -16,8 +16,12 @@ use std::path::{Path, PathBuf};
 pub fn check(root: &Path) -> Vec<Finding> {
     let mut findings = check_files(root);
     findings.extend(changed_originals(root));
-    let scan = |&name| (name, scan_library(root, name, &mut findings));
-    let crates: Vec<_> = student_crates().iter().map(scan).collect();
+    let libraries = student_crates().iter().map(|&name| (name, library(root, name, Scope::Graded)));
+    let libraries = Vec::from_iter(libraries);
+    let sources = libraries.iter().flat_map(|(_, sources)| sources.values());
+    let mutable = MutableTypes::of(sources.flat_map(|source| source.tokens.clone()));
+    let scan = |(name, sources)| (name, scan_library(sources, &mutable, &mut findings));
+    let crates: Vec<_> = libraries.into_iter().map(scan).collect();
     let files = || crates.iter().flat_map(|(_, files)| files);
     let own: BTreeSet<String> = files().flat_map(|(_, it)| it.declared.iter().cloned()).collect();
     for (file, scanned) in files() {
@@ -40,17 +44,18 @@ fn at(file: &Path, line: usize, problem: Problem) -> Finding {
 
 /// Scans the files that the compiler reads for a library, and adds the findings of single files.
 fn scan_library(
-    root: &Path,
-    name: &str,
+    sources: BTreeMap<PathBuf, Source>,
+    mutable: &MutableTypes,
     findings: &mut Vec<Finding>,
 ) -> BTreeMap<PathBuf, Scanned> {
     let mut files = BTreeMap::new();
-    for (file, source) in library(root, name, Scope::Graded) {
+    for (file, source) in sources {
         if matches!(source.tokens, Err(Unreadable::Script)) {
             findings.push(at(&file, 1, Problem::Script));
         }
         let Ok(tokens) = source.tokens else { continue };
-        findings.extend(statics(tokens).iter().map(|line| at(&file, *line, Problem::Static)));
+        findings
+            .extend(statics(tokens, mutable).iter().map(|line| at(&file, *line, Problem::Static)));
         for (line, path) in source.other_files {
             findings.push(at(&file, line, Problem::Includes(path)));
         }

@@ -96,8 +96,10 @@ impl Groups {
     /// Returns the facts that are missing from the servers' messages, for example "no fact for
     /// Raft.RequestVote". Some rules cannot be checked without them.
     pub fn missing_facts(&self) -> Vec<course::MissingFact> {
+        let of_groups = || self.groups.iter().map(|group| &group.rules.missing_facts);
+        let has_append_entries = of_groups().any(|facts| facts.has_seen_append_entries);
         let mut missing_facts: Vec<_> =
-            self.groups.iter().flat_map(|group| group.rules.missing_facts.values()).collect();
+            of_groups().flat_map(|facts| facts.values(has_append_entries)).collect();
         sorted::sort(&mut missing_facts);
         missing_facts.dedup();
         let of_shards = self.shards.as_ref().and_then(ShardRules::missing_facts);

@@ -126,8 +126,13 @@ impl Rules {
             .or_else(|| self.votes.see(what, now, &self.logs))
             .or_else(|| self.terms.see(what, now))
             .or_else(|| self.saved.see(what, now))
-            .or_else(|| self.logs.see(what, now, claims))
-            .filter(|it| self.missing_facts.is_complete() || !needs_all_facts(it.invariant))?;
+            .or_else(|| self.logs.see(what, now, claims))?;
+        if violation.invariant == CauseId::SnapshotMovesForward {
+            self.missing_facts.see_unexplained_snapshot();
+        }
+        if needs_all_facts(violation.invariant) && !self.missing_facts.is_complete() {
+            return None;
+        }
         self.is_broken = true;
         Some(violation.with_event(event))
     }

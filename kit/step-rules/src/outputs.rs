@@ -71,7 +71,11 @@ fn request(server: &Server, fact: &Fact, event: u64, agreement: &mut Agreement) 
         |id, variable| Fault::new(id, Blame::Request(fact.kind(), variable)).number("term", term);
     let fault = |id| about(id, Variable::Term);
     let Some(latest) = states_of(server, term, event).next() else {
-        return Some(fault("sends-other-term"));
+        // A ticker may begin two elections under one lock, and the view sees only the second.
+        let mut changes = server.history.changes_before(event).iter();
+        let has_passed_through = fact.kind() == FactKind::RequestVote
+            && changes.any(|change| change.before.term < term && term < change.after.term);
+        return (!has_passed_through).then(|| fault("sends-other-term"));
     };
     agreement.confirm(Variable::Term);
     let states = || states_of(server, term, event);

@@ -50,6 +50,8 @@ pub struct AnnotatedTrace {
     pub replies: BTreeMap<u64, String>,
     /// The numbers of the `Answered` events whose replies deny the request's previous entry.
     pub denials: BTreeSet<u64>,
+    /// Whether the file records a failure in a damaged line, or after one.
+    pub has_unread_failure: bool,
     /// The id of each failed check, by the number of its event. Releases before 2027.1 wrote none.
     #[doc(hidden)]
     pub causes: BTreeMap<u64, String>,
@@ -118,6 +120,7 @@ impl From<Trace> for AnnotatedTrace {
     fn from(trace: Trace) -> AnnotatedTrace {
         AnnotatedTrace {
             trace,
+            has_unread_failure: false,
             step_labels: BTreeMap::new(),
             requests: BTreeMap::new(),
             replies: BTreeMap::new(),

@@ -246,11 +246,13 @@ fn read_lines(
             Err(error) if is_too_long(&error) => (error.to_string(), Vec::new()),
             Err(error) => return Err(error),
         };
+        let failure = unread_failure(&damaged, lines);
+        trace.has_unread_failure = failure.is_some();
         trace.trace.cut_off = Some(format!(
             "{problem}: the file is truncated or damaged there. The {} events before it were \
              read{}",
             trace.events.len(),
-            unread_failure(&damaged, lines).unwrap_or_default()
+            failure.unwrap_or_default()
         ));
         break;
     }

@@ -19,6 +19,7 @@ pub mod editions;
 pub mod files;
 mod git;
 mod guide;
+mod in_order;
 mod kit_tests;
 pub mod leak_check;
 pub mod learn;

@@ -5,6 +5,7 @@
 //! on features of winnow, and every student's first build would have to compile them.
 
 use super::editions::foreign_paths;
+use super::in_order;
 use super::marks::join_collapsing_blanks;
 use super::tree::Tree;
 use course::{LEGACY_DEPENDENCY, dependencies, edition, student_crates};
@@ -17,7 +18,7 @@ use toml::de::{DeTable, DeValue};
 const MANIFEST: &str = "Cargo.toml";
 
 /// A later compiler may warn about the kit, and a student can do nothing about that.
-const NO_WARNINGS: &str = "[lints.rust]\nwarnings = \"allow\"";
+pub(crate) const NO_WARNINGS: &str = "[lints.rust]\nwarnings = \"allow\"";
 
 const WHY_ALL_ARE_USED: &str =
     "// Without this, Cargo would advise you to remove the crates that you do not use yet.";
@@ -43,10 +44,19 @@ pub fn adapt_workspace_manifest(
         };
         is_left_out(folder.as_ref()).then(String::new)
     })?;
-    let with_default = |entry: &Entry| {
-        format!("default-members = {:?}\n{}", default_members(entry.value), entry.source)
-    };
-    edit(&text, |entry| (entry.path == ["workspace", "members"]).then(|| with_default(entry)))
+    edit(&text, |entry| match entry.path {
+        ["workspace", "members"] => {
+            let (first, others) = entry.source.split_once('[')?;
+            let members = format!("{first}[\n    {:?},{others}", in_order::FOLDER);
+            Some(format!("default-members = {:?}\n{members}", default_members()))
+        }
+        // Its programs are compiled again after each edit, like those of Raft's tests.
+        ["profile", "dev", "package", "raft-tests"] => {
+            let copy = entry.source.replacen("raft-tests", in_order::PACKAGE, 1);
+            Some(format!("{}\n{copy}", entry.source))
+        }
+        _ => None,
+    })
 }
 
 /// Removes each dependency of the workspace that no package of the tree inherits, because Cargo
@@ -75,15 +85,11 @@ pub fn use_of_all(name: &str) -> String {
     format!("\n{WHY_ALL_ARE_USED}\nuse ::{{{}}};\n", Vec::from_iter(imports).join(", "))
 }
 
-/// Leaves out an optional crate and its tests, whose open tasks would stop plain `cargo test`.
-fn default_members<'v>(members: &'v DeValue<'v>) -> Vec<&'v str> {
-    let members = children(members).into_iter().map(|(folder, ..)| folder);
-    let tests = members.filter(|folder| folder.starts_with("tests/"));
-    let is_usual = |folder: &&str| {
-        let name = folder.trim_start_matches("tests/").trim_end_matches("-tests");
-        !edition().course.is_optional_crate(name)
-    };
-    student_crates().iter().copied().chain(tests).filter(is_usual).chain(["kit/lab"]).collect()
+/// Leaves out an optional crate, whose open tasks would stop plain `cargo test`.
+fn default_members() -> Vec<&'static str> {
+    let is_usual = |name: &&str| !edition().course.is_optional_crate(name);
+    let crates = student_crates().iter().copied().filter(is_usual);
+    crates.chain([in_order::FOLDER, "kit/lab"]).collect()
 }
 
 /// Returns the manifest of a package, without the dependencies of tests that are not handed out,

@@ -121,6 +121,7 @@ pub fn handed_out(workspace: &Path, files: Tree, through: &Through) -> Result<Tr
             *text = adapt_for_handout(path, whole).map_err(about(path))?.into_bytes();
         }
     }
+    super::in_order::add_package(&mut tree)?;
     manifests::remove_unused_dependencies(&mut tree)?;
     tree.insert(SEARCH_FILTER.0.into(), SEARCH_FILTER.1.into());
     let readme = workspace.join(README);

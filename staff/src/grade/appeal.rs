@@ -116,6 +116,7 @@ fn replay(
     let tested = course.test(&run.test).map_or(&part.part, |(tested, _)| &tested.name);
     let mut rules = GradingRules::course_default(vec![tested.clone()]).validated(course)?;
     rules.lone_servers = Some(evidence.lone_servers);
+    rules.facts = evidence.facts;
     let handout = restricted_handout(course)?;
     let setup = Setup {
         course,

@@ -6,7 +6,7 @@ pub mod recommended;
 mod text;
 
 use chrono::{DateTime, FixedOffset};
-use course::{Course, Part, Seeds};
+use course::{Course, Facts, Part, Seeds};
 use handout::files::about;
 use recommended::FirstSeeds;
 use serde::Deserialize;
@@ -38,6 +38,9 @@ pub struct GradingRules {
     pub records: bool,
     /// Whether a hunt may start a group of one server. By default, it may.
     pub lone_servers: Option<bool>,
+    /// Which facts a solution must provide.
+    #[serde(default)]
+    pub facts: Facts,
     /// How long a test may take, in seconds.
     pub time_limit: Option<NonZeroU32>,
     /// An upload with a later time is marked as late. That changes no points.
@@ -245,9 +248,10 @@ impl GradingRules {
         let all_must_pass = parts.iter().all(|part| self.scoring_for(part).above >= 1.0);
         let is_hunt = parts.iter().all(|part| part.is_hunt());
         let alone = if is_hunt && self.lone_servers == Some(false) { " ALONE=off" } else { "" };
-        let simulated = |seeds: Seeds| format!("MODE=sim SEEDS={seeds}{alone}");
+        let facts = self.facts.word().map(|word| format!(" RULES={word}")).unwrap_or_default();
+        let simulated = |seeds: Seeds| format!("MODE=sim SEEDS={seeds}{alone}{facts}");
         let mode = if self.processes { "MODE=process " } else { "" };
-        let on_real_threads = |runs: u32| format!("{mode}RUNS={runs}");
+        let on_real_threads = |runs: u32| format!("{mode}RUNS={runs}{facts}");
         let (seeds, runs) = match parts {
             [hunt] if hunt.is_hunt() => (self.seeds_of_hunt(hunt), 0),
             _ => (self.seeds(), self.runs),

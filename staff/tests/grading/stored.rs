@@ -90,3 +90,19 @@ fn an_appeal_lists_a_stored_failure_on_real_threads() {
     let is_listed = |line: &str| line.contains("rpc_bytes_2b") && line.contains("132057812");
     assert!(said.lines().any(is_listed), "{said}");
 }
+
+#[test]
+fn a_term_by_the_recommended_policy_keeps_its_seeds_and_points_after_an_interruption() {
+    let office = office_with("46cd361", "term");
+    let interrupted = office_with("46cd361", "interrupted");
+    office.write("grades/.before.json", &interrupted.read("before.json"));
+    let mut staff =
+        office.command("--part=2B --rules=recommended --out=grades --roster=roster.csv");
+    let files = ["grades/grades.csv", "grades/.seeds.toml"];
+    let stored = files.map(|file| office.read(file));
+    expect_exit(staff.arg("--column=Lab 2B"), 0);
+    assert_eq!(files.map(|file| office.read(file)), stored);
+    assert!(!office.at("grades/.before.json").exists());
+    let said = expect_exit(&mut office.staff("appeal --student=13 --out=grades --seed=1"), 64);
+    assert!(said.contains("616760670324920849"), "{said}");
+}

@@ -32,6 +32,8 @@ pub struct Gap {
     pub refused_votes: usize,
     /// How many messages from leaders of earlier terms the server refused during the wait.
     pub stale_heartbeats: usize,
+    /// The events with which the wait began and, if it has ended, the candidacy.
+    pub events: Vec<u64>,
 }
 
 /// Watches the election timers of a cluster's servers. Nothing is known about servers whose
@@ -59,6 +61,7 @@ struct Wait {
     /// The term of the message that began the wait.
     term: u64,
     began: Duration,
+    event: u64,
     refused_votes: usize,
     stale_heartbeats: usize,
 }
@@ -109,13 +112,13 @@ impl Watcher for TimersWatcher {
         match &event.what {
             EventKind::Sent { call } => {
                 if let Some(sender) = call.sender() {
-                    self.sent(sender.server, call, event.at);
+                    self.sent(sender.server, call, event);
                 }
             }
             EventKind::Answered { call, by, fact: reply, .. } => {
                 let server = &mut self.servers[by.server];
                 match call.fact.as_ref().zip(reply.as_ref()) {
-                    Some((request, reply)) => server.answered(request, reply, event.at),
+                    Some((request, reply)) => server.answered(request, reply, event),
                     // The answer may or may not have begun a wait.
                     None => server.waits = None,
                 }
@@ -135,7 +138,7 @@ impl TimersWatcher {
 
     fn gaps_at(&self, now: Duration) -> Vec<Gap> {
         let gap =
-            |(server, timer): (usize, &Timer)| Some(timer.waits.as_ref()?.gap(server, now, false));
+            |(server, timer): (usize, &Timer)| Some(timer.waits.as_ref()?.gap(server, now, None));
         let open = self.servers.iter().enumerate().filter_map(gap);
         self.gaps.iter().cloned().chain(open).collect()
     }
@@ -143,7 +146,7 @@ impl TimersWatcher {
     /// Ends the sender's wait if it asks for votes in a later term. A request for an earlier term
     /// was sent late. A request without a fact may or may not be a candidacy, so the wait does not
     /// count.
-    fn sent(&mut self, server: usize, call: &Call, at: Duration) {
+    fn sent(&mut self, server: usize, call: &Call, event: &Event) {
         let Timer { term, waits } = &mut self.servers[server];
         let stands = match &call.fact {
             Some(Fact::RequestVote { term: asked, .. }) => {
@@ -154,19 +157,19 @@ impl TimersWatcher {
             None => return *waits = None,
         };
         if stands && let Some(wait) = mem::take(waits) {
-            self.gaps.push(wait.gap(server, at, true));
+            self.gaps.push(wait.gap(server, event.at, Some(event.number)));
         }
     }
 }
 
 impl Timer {
-    fn answered(&mut self, request: &Fact, reply: &Fact, at: Duration) {
+    fn answered(&mut self, request: &Fact, reply: &Fact, event: &Event) {
         let (asked, told) = (request.term(), reply.term());
         let stale = asked < self.term || asked < told;
         self.term = self.term.max(asked).max(told);
         match (request, reply) {
             (Fact::RequestVote { .. }, Fact::Vote { granted: true, .. }) => {
-                self.waits = Some(Wait::new(Since::Vote, asked, at));
+                self.waits = Some(Wait::new(Since::Vote, asked, event));
             }
             (Fact::RequestVote { .. }, _) => {
                 self.waits.iter_mut().for_each(|wait| wait.refused_votes += 1);
@@ -175,7 +178,7 @@ impl Timer {
                 self.waits.iter_mut().for_each(|wait| wait.stale_heartbeats += 1);
             }
             (_, Fact::Appended { matched: true, .. }) => {
-                self.waits = Some(Wait::new(Since::Heartbeat, asked, at));
+                self.waits = Some(Wait::new(Since::Heartbeat, asked, event));
             }
             // Any other message may or may not have reset the timer.
             _ => self.waits = None,
@@ -184,16 +187,24 @@ impl Timer {
 }
 
 impl Wait {
-    fn new(since: Since, term: u64, began: Duration) -> Wait {
-        Wait { since, term, began, refused_votes: 0, stale_heartbeats: 0 }
+    fn new(since: Since, term: u64, event: &Event) -> Wait {
+        Wait {
+            since,
+            term,
+            began: event.at,
+            event: event.number,
+            refused_votes: 0,
+            stale_heartbeats: 0,
+        }
     }
 
-    fn gap(&self, server: usize, until: Duration, ended: bool) -> Gap {
+    fn gap(&self, server: usize, until: Duration, candidacy: Option<u64>) -> Gap {
         Gap {
             server: ServerId(server),
             since: self.since,
             length: until.saturating_sub(self.began),
-            ended,
+            ended: candidacy.is_some(),
+            events: [self.event].into_iter().chain(candidacy).collect(),
             refused_votes: self.refused_votes,
             stale_heartbeats: self.stale_heartbeats,
         }

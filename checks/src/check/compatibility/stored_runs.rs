@@ -1,19 +1,18 @@
 //! The step `stored-runs`: a student who moves a solution from an earlier release to this kit can
 //! still play its scenarios, and replay its records.
 
-use super::{unpack_releases, unpack_stored};
+use super::unpack_stored;
 use crate::check::programs::{expect, run};
 use crate::check::{CheckRun, trees};
 use crate::places;
 use crate::problem::Problem;
-use checks::tree::read_text;
+use checks::tree::{files_below, read_text};
 use course::root;
 use handout::tree::{Tree, read_crates, with_crates};
 use staff::work_tree::{WorkTree, remove};
 use std::path::Path;
 
 struct StoredRuns {
-    release: &'static str,
     commit: &'static str,
     /// Scenarios that the release's solution passes.
     scenarios: &'static [&'static str],
@@ -25,14 +24,12 @@ struct StoredRuns {
 
 const STORED: [StoredRuns; 6] = [
     StoredRuns {
-        release: "2026.5",
         commit: "b2e19dd",
         scenarios: &["scenarios/one-vote-short.txt", "scenarios/pasted-report.txt"],
         bugs: &["bug.patch"],
         records: &[("2023", "kept-simulated/choices.txt"), ("2023", "kept-threads/record.bin")],
     },
     StoredRuns {
-        release: "2026.6",
         commit: "e1ff83c",
         scenarios: &["kept-hunt/scenario.txt"],
         bugs: &["bug.patch"],
@@ -44,7 +41,6 @@ const STORED: [StoredRuns; 6] = [
         ],
     },
     StoredRuns {
-        release: "2026.7",
         commit: "eb60174",
         scenarios: &["scenarios/late-votes.txt"],
         bugs: &["bug.patch", "mr-bug.patch"],
@@ -56,14 +52,12 @@ const STORED: [StoredRuns; 6] = [
         ],
     },
     StoredRuns {
-        release: "2026.8",
         commit: "39d43d2",
         scenarios: &["scenarios/coarse-clock.txt", "scenarios/lost-entries.txt"],
         bugs: &["bug.patch"],
         records: &[("2023", "kept-denial/choices.txt")],
     },
     StoredRuns {
-        release: "2026.9",
         commit: "eeaa706",
         scenarios: &["scenarios/letters.txt"],
         bugs: &["race.patch"],
@@ -71,7 +65,6 @@ const STORED: [StoredRuns; 6] = [
     },
     // Both bugs of this release fail the same hunt, so each needs its own solution.
     StoredRuns {
-        release: "2026.9",
         commit: "eeaa706",
         scenarios: &[],
         bugs: &["panic.patch"],
@@ -84,7 +77,32 @@ pub const WITH_CLIENTS: [(&str, &str); 2] =
     [("2023", "one_partition_3a.bin"), ("2026", "one_client_unreliable_2b.bin")];
 
 pub fn replay_stored_runs(check: &CheckRun) -> Result<(), Problem> {
-    replay_failures(check, &places::for_clone()?, &trees::files_of(root())?)
+    let work_tree = places::for_clone()?;
+    let kit = trees::files_of(root())?;
+    play_texts(check, &work_tree, &kit)?;
+    replay_failures(check, &work_tree, &kit)
+}
+
+/// Plays scenarios that were written by hand. The reference must pass them.
+fn play_texts(check: &CheckRun, work_tree: &WorkTree, kit: &Tree) -> Result<(), Problem> {
+    let texts = unpack_stored("texts", "stored-runs")?;
+    let latest = unpack_stored("46cd361", "stored-runs")?;
+    let mut paths = vec![latest.join("scenarios/gaps.txt")];
+    paths.extend(files_below(&texts, |_| false, |_| false)?.iter().map(|name| texts.join(name)));
+    paths.retain(|path| path.extension().is_some_and(|extension| extension == "txt"));
+    let mut files = kit.clone();
+    let mut names = Vec::new();
+    for (number, path) in paths.iter().enumerate() {
+        let name = format!("stored-{number:02}");
+        files.insert(format!("scenarios/{name}.txt").into(), read_text(path)?.into());
+        names.push(name);
+    }
+    work_tree.replace(&files)?;
+    let mut make = work_tree.command("make");
+    make.args(["sim", &format!("TEST={}", names.join(" ")), "SEEDS=1", "OPTIMIZED=0"]);
+    expect(&mut make, true, &format!("{0} of {0} tests passed", names.len()))?;
+    check.add_passed(names.len());
+    Ok(remove(&latest)?)
 }
 
 /// Moves all code of the kit to another line and another column first.
@@ -107,12 +125,10 @@ pub fn replay_on_moved_sources(check: &CheckRun) -> Result<(), Problem> {
 }
 
 fn replay_failures(check: &CheckRun, work_tree: &WorkTree, kit: &Tree) -> Result<(), Problem> {
-    let releases = unpack_releases("stored-runs")?;
-    for StoredRuns { release, commit, scenarios, bugs, records } in STORED {
+    let solutions = unpack_stored("solutions", "stored-runs")?;
+    for StoredRuns { commit, scenarios, bugs, records } in STORED {
         let stored = unpack_stored(commit, "stored-runs")?;
-        let archive = releases.iter().find(|it| it.name == release);
-        let archive = archive.ok_or_else(|| format!("the archive of {release} is missing"))?;
-        let mut files = with_crates(kit, &read_crates(&archive.folder)?);
+        let mut files = with_crates(kit, &read_crates(&solutions.join(commit))?);
         for path in scenarios {
             // A record names its scenario.
             let name = Path::new(path).file_stem().unwrap_or_default().display();

@@ -32,7 +32,7 @@ pub fn compare_with_release(check: &CheckRun) -> Result<(), Problem> {
     let tests = "TEST=2 3 4 5 6 beyond-3 hunt-2 hunt-3 hunt-4 hunt-5 hunt-6 examples-3 examples-4";
     run(&mut make(&["sim", tests, "SEEDS=1", "OPTIMIZED=1", &path("JSON", "today.json")]))?;
     let results = Results::read(read_text(&stored.join("today.json"))?.as_bytes())?;
-    seed_hashes::compare_with_release(&results, EDITION)?;
+    seed_hashes::compare(&results, EDITION)?;
     check.add_passed(results.all().count());
 
     // No controller dies with seed 0.
@@ -94,9 +94,9 @@ pub fn compare_cargo_tests() -> Result<(), Problem> {
     let work_tree = places::for_handout()?;
     let (_, listed) = work_tree.cargo(&["test", "--", "--list"])?;
     for line in read_text(&stored.join("cargo-tests.txt"))?.lines() {
-        // An example has its line in its name, and a program has a hash in its path.
+        // An example has its line in its name.
         let name = line.split(" (").next().unwrap_or_default().trim();
-        if line.ends_with(": test") || name.starts_with("Running") {
+        if line.ends_with(": test") {
             require_text("cargo test -- --list", &listed, name)?;
         }
     }

@@ -11,7 +11,6 @@ use std::{fs, thread};
 const BUSY_LOOPS: usize = 30;
 const PAUSE: Duration = Duration::from_millis(700);
 const TIME_BETWEEN_PAUSES: Duration = Duration::from_millis(800);
-const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum Disturbance {
@@ -24,27 +23,16 @@ pub enum Disturbance {
 impl Disturbance {
     pub const ALL: [Disturbance; 2] = [Disturbance::BusyLoops, Disturbance::Pauses];
 
-    /// Runs `command` on one core, and disturbs it from the moment when `has_begun` holds. `build`
-    /// is the target directory of its tests.
-    pub fn during<T>(
-        self,
-        build: &Path,
-        has_begun: impl Fn() -> bool + Sync,
-        command: impl FnOnce() -> T,
-    ) -> Result<T, String> {
+    /// Runs `command` on one core, and disturbs it. `build` is the target directory of its tests.
+    pub fn during<T>(self, build: &Path, command: impl FnOnce() -> T) -> Result<T, String> {
         let cores = allowed_cores()?;
         use_cores(cores.rsplit([',', '-']).next().unwrap_or_default())?;
         let has_ended = AtomicBool::new(false);
         let is_running = || !has_ended.load(Ordering::Relaxed);
         let result = thread::scope(|scope| {
-            scope.spawn(|| {
-                while is_running() && !has_begun() {
-                    thread::sleep(POLL_INTERVAL);
-                }
-                match self {
-                    Disturbance::BusyLoops => keep_busy(&is_running),
-                    Disturbance::Pauses => keep_pausing(build, &is_running),
-                }
+            scope.spawn(|| match self {
+                Disturbance::BusyLoops => keep_busy(&is_running),
+                Disturbance::Pauses => keep_pausing(build, &is_running),
             });
             let result = command();
             has_ended.store(true, Ordering::Relaxed);

@@ -26,8 +26,8 @@ pub const STEPS: &[Step] = described! {
     /// Tidy finds nothing, and the unit tests of the central crates and of the students' crates
     /// pass.
     check("unit-tests", Alone, 360, test_programs::run_unit_tests),
-    /// The reference passes each graded test of both editions with seed 0, and each run is the same
-    /// as in the last release.
+    /// The reference passes each graded test of both editions with seed 0, and each run has the
+    /// hash in `checks/seeds.txt`.
     check("simulated", Tree, 460, reference::simulate_graded_tests),
     /// The reference passes a short test of each part on real threads.
     check("short-real-threads", Alone, 20, reference::test_short_on_real_threads),
@@ -41,8 +41,6 @@ pub const STEPS: &[Step] = described! {
     gate("rustdoc", Tree, 240, sources::check_rustdoc),
     /// The manual builds as a book, and has no dead links.
     gate("book", Tree, 30, book::build_and_follow_links),
-    /// Programs for earlier releases still work.
-    gate("old-programs", Tree, 150, compatibility::check_old_programs),
     /// The reference passes five scenarios of each hunt, and one seed of the tests beyond the
     /// course in Labs 1 and 2. In 1A, 2A and 2B, two runs of a seed are identical.
     part_for_gate("few-seeds", Tree, 70, reference::simulate_beyond_graded_tests),
@@ -55,26 +53,27 @@ pub const STEPS: &[Step] = described! {
     check_all("editions", Tree, 290, editions::check_reference),
     /// The guided handout compiles, and its tests fail with the name of a blank.
     part_for_gate("guided-handout", Handout, 610, samples::check_guided_handout),
-    /// Four handouts give the expected results: a guided one, a bare one, one that is solved up to
-    /// 2B, and one with an earlier release's solution.
+    /// Three handouts give the expected results: a guided one, a bare one, and one that is solved
+    /// up to 2B.
     check_all("handouts", Handout, 960, samples::check_handouts),
-    /// Programs for earlier releases also run inside a handout.
-    check_all("handout-programs", Handout, 70, compatibility::check_programs_in_handout),
+    /// A guided and a bare solution of the last release can be upgraded. The commands and examples
+    /// of its manual still work on them.
+    gate("last-release", Handout, 200, compatibility::follow_manual),
     /// `make mapreduce` works as its page shows, also with faulty applications, unusual files and
     /// killed processes.
     check_all("mapreduce", Handout, 140, real_files::run_jobs),
     /// A scripted learner completes 2A in the watch, and sees the screens of "Start here".
     gate("loop", Handout, 120, learner_loop::follow_from_start),
-    /// `make test-2B` gives advice to a solution with a hidden bug, and none to a correct one.
-    gate("second-look", Handout, 60, second_look::follow_advice),
+    /// `make test-2B` fails for a solution with a hidden bug, and passes for a correct one.
+    gate("second-look", Handout, 60, second_look::follow_findings),
     /// The diffs of the sample solutions and the races of the zoo still apply. The search for
     /// copied code flags the answers, but not the sample solutions.
     gate("learners", Handout, 40, learners::check_patches),
     /// The edits for the pages' experiments still apply, and each page shows its experiment's
     /// command.
     gate("lessons", Handout, 30, experiments::check_edits),
-    /// A Raft with an event loop passes the tests and gets no advice. The watch, the hints and the
-    /// reports work for it.
+    /// A Raft with an event loop passes `make test`. The watch, the hints and the reports
+    /// work for it.
     check_all("own-threads", Handout, 240, own_threads::follow_page),
     /// The tests pass a few correct variations, which `checks/src/gate_sample.rs` lists.
     check_all("variations", Handout, 420, samples::check_variations),
@@ -108,8 +107,6 @@ pub const STEPS: &[Step] = described! {
     gate("stored-runs", Copied, 80, compatibility::replay_stored_runs),
     /// The kit compiles with Rust 1.88, from rustup or from the folder that RUST_OLDEST names.
     gate("oldest-rust", Oldest, 230, platforms::test_with_oldest_rust),
-    /// The public API has lost nothing.
-    gate("api", Oldest, 70, compatibility::check_api),
     /// A fresh guided or bare handout causes no warning, with Rust 1.88 and with yours. Cargo's
     /// lints need Rust 1.96 or later, which RUST_NEWEST may name.
     check_all("quiet", Oldest, 1100, quiet::check_new_workspaces),
@@ -156,7 +153,7 @@ pub const STEPS: &[Step] = described! {
     /// Per sample solution: the pages' experiments cause their failures in it too, except in
     /// MapReduce, which it lacks.
     sweep("experiments", Handout, experiments::run_experiments).each(experiments::all_learners),
-    /// Per sample solution: its second look is complete, and gives no advice.
+    /// Per sample solution: each part passes `make test`, with its second look.
     sweep("second-look", Handout, second_look::spare_learner).each(experiments::all_learners),
     /// The commands of `keep` also work in a learner's workspace.
     sweep("keep", Handout, failure_path::follow_in_learners_tree).each(|_| words("learner")),
@@ -178,8 +175,8 @@ pub const STEPS: &[Step] = described! {
     sweep("shard-reports", Handout, samples::check_reports_on_shards),
     /// The reports blame no correct code in three Rafts with unusual designs.
     sweep("several", Handout, samples::check_several),
-    /// Beside 30 busy loops and with pauses, a correct solution gets no advice, and each failure
-    /// names the machine. A stuck group gets no second run. This needs Linux.
+    /// Beside 30 busy loops and with pauses, a correct solution passes its second look, and each
+    /// failure names the machine. A stuck group gets no second run. This needs Linux.
     sweep("load", Alone, load::check).each(load::all_cases),
     /// rust-analyzer shows no errors in the students' crates.
     sweep("editor", Alone, test_programs::run_editor_tests),
@@ -211,8 +208,7 @@ pub const STEPS: &[Step] = described! {
     sweep("editions", Alone, editions::check_case).each(editions::all_cases),
     /// Per planted bug or attempt to cheat: one particular test or scenario catches it.
     sweep("selftest", Alone, samples::run_selftest).each(samples::all_selftests),
-    /// Per possible handout and earlier release: it gives the expected results, on real threads
-    /// too.
+    /// Per possible handout: it gives the expected results, on real threads too.
     sweep("handouts", Alone, samples::check_handouts).each(tree_names),
     /// Per lab: each graded test runs on real threads, and then replays from its record.
     sweep("records", Alone, records::record_and_replay).each(|_| words("5 2 3 4 1")),

@@ -38,7 +38,11 @@ impl VariableReader<'_> {
             time_limit_seconds: self.value(TIME_LIMIT, count),
             memory_mib: self.value(MEMORY, count),
             simulation: self.simulation(),
-            rules_required: self.setting::<String>(&settings::RULES.row).is_some(),
+            facts: match self.setting::<String>(&settings::RULES.row).as_deref() {
+                Some("optional") => Facts::Optional,
+                Some(_) => Facts::Required,
+                None => Facts::OfMessages,
+            },
             events: self.setting(&settings::EVENTS.row) == Some(true),
             every_seed: self.raw(EVERY_SEED).is_some_and(|it| settings::switch(&it) != Ok(false)),
             views: self.value(VIEWS, Views::from_word).unwrap_or_default(),

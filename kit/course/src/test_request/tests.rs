@@ -49,7 +49,7 @@ fn full() -> TestRequest {
         time_limit_seconds: NonZeroU32::new(60),
         memory_mib: NonZeroU32::new(64),
         simulation: all_settings(),
-        rules_required: true,
+        facts: crate::Facts::Required,
         events: true,
         views: crate::Views::Required,
         log_filter: Some("warn,raft=debug,labrpc=off".parse().expect("a valid filter")),

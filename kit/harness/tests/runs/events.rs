@@ -63,10 +63,10 @@ fn tells_nothing() -> Figures {
     events.record(EventKind::Sent { call: call.clone() });
     events.record(EventKind::Delivered { call, fact: None });
     if let Err(problem) = events.end() {
-        world::fail(problem);
+        events.fail(problem, String::new());
     }
     // The problem is reported only once.
-    events.end().expect("the problem was already reported");
+    assert!(events.end().is_ok());
     FIGURES
 }
 
@@ -143,20 +143,22 @@ fn what_is_done_after_the_end_is_not_judged() {
 }
 
 #[test]
-fn rules_that_are_not_watched_are_noted_or_fail_where_they_are_required() {
+fn a_message_without_a_fact_is_an_open_task_unless_facts_are_optional() {
     let directory = Directory::new();
-    let left = simulate_as(&logged(&directory), &[], tells_nothing);
+    let left = simulate_as(&logged(&directory), &[("RULES", "optional")], tells_nothing);
     assert_eq!(left.ended[0].verdict, RunVerdict::Pass, "{}", left.output);
     let note = "rules not checked: no fact for Raft.RequestVote";
     assert!(left.ended[0].notes.iter().any(|it| it.starts_with(note)), "{:?}", left.ended[0]);
     assert_eq!(left.ended[0].notes.len(), 1);
     assert_eq!(reached(&left.ended[0]), None, "it is not known what was reached");
 
-    let required = [("RULES", "required")];
-    let left = simulate_as(&logged(&directory), &required, tells_nothing);
-    assert_eq!(left.ended[0].verdict, RunVerdict::Fail);
-    let what = left.ended[0].what.as_deref().unwrap_or_default();
-    assert!(what.starts_with(note) && what.ends_with("(RULES=required)"), "{what}");
+    for settings in [&[][..], &[("RULES", "required")]] {
+        let left = simulate_as(&logged(&directory), settings, tells_nothing);
+        assert_eq!(left.ended[0].verdict, RunVerdict::Fail);
+        let task = left.ended[0].open_task().unwrap_or_default();
+        assert!(task.starts_with("no fact for Raft.RequestVote (docs/"), "{task}");
+        assert_eq!(left.ended[0].missing_facts().count(), 1);
+    }
 }
 
 fn reports_to_a_default_recorder() -> Figures {

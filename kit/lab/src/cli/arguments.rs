@@ -87,7 +87,7 @@ pub fn common(call: &Call) -> Result<TestArguments, String> {
         first: call.is_on(settings::FIRST),
         keep: call.is_on(settings::KEEP) || call.is_on(settings::NOCAPTURE),
         skips_reports: call.get(settings::REPORTS) == Some(false),
-        skips_advice: call.get(settings::ADVICE) == Some(false),
+        skips_look: call.get(settings::ADVICE) == Some(false),
         shows_printed: call.is_on(settings::NOCAPTURE),
         with_scenarios: call.is_on(settings::SCENARIOS),
         optimized: call.get(settings::OPTIMIZED),

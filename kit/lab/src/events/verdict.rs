@@ -48,12 +48,9 @@ impl<'t> Verdict<'t> {
         Verdict { trace, gap, found, refusal }
     }
 
-    /// Whether a complete file violates an invariant on messages, for this kit or for its writer.
+    /// Whether the file records a failure, or the check finds one.
     pub(super) fn is_failure(&self) -> bool {
-        // The check of messages always names the event at which it failed.
-        let is_of_check = |it: Recorded<'_>| it.is_on_messages() && !it.evidence.is_empty();
-        let is_recorded = self.gap.is_none() && self.recorded().any(is_of_check);
-        is_recorded || self.found.is_some() || self.refusal.is_some()
+        self.recorded().next().is_some() || self.found.is_some() || self.refusal.is_some()
     }
 
     fn recorded(&self) -> impl Iterator<Item = Recorded<'t>> {
@@ -62,7 +59,7 @@ impl<'t> Verdict<'t> {
     }
 
     fn is_clean(&self) -> bool {
-        self.gap.is_none() && !self.is_failure() && self.recorded().next().is_none()
+        self.gap.is_none() && !self.is_failure()
     }
 
     fn why_not_repeated(&self, recorded: &Recorded<'_>) -> String {

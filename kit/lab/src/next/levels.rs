@@ -4,7 +4,7 @@
 
 use super::{INDENT, line, paragraph, ways};
 use crate::language::say;
-use crate::look::{FailedRun, Look, why_incomplete};
+use crate::look::{Finding, Look};
 use crate::position::{Need, is_given, need_in};
 use crate::progress::Progress;
 use crate::tasks::{Task, open};
@@ -41,8 +41,7 @@ impl Level {
 /// Returns the line with the levels of a part.
 pub fn levels(part: &Part, steps: Level, look: Option<&Look>, progress: &Progress) -> String {
     let is_finished = progress.is_finished_now(part);
-    let has_findings = look.is_some_and(Look::has_findings);
-    let is_tested = is_finished && !has_findings || look.is_some_and(Look::has_passed);
+    let is_tested = look.map_or(is_finished, Look::has_passed);
     let steps = steps.mark();
     let tests = Level::reached_if(is_tested).mark();
     let finish = Level::reached_if(is_finished).mark();
@@ -59,22 +58,16 @@ pub fn levels(part: &Part, steps: Level, look: Option<&Look>, progress: &Progres
 
 /// Says what to do with a part whose graded tests passed when they ran last, perhaps on older code.
 pub(super) fn after_graded_tests(part: &Part, look: Option<&Look>) -> String {
-    if let Some(run) = look.and_then(|look| look.failed_run.as_ref()) {
-        return finding("next", part, run);
-    }
     let name = &part.name;
-    let (what, command, effect) = match look.filter(|look| !look.has_findings()) {
-        Some(look) if look.has_passed() => {
+    let (what, command, effect) = match look.map(|look| &look.finding) {
+        Some(Some(found)) => return finding("next", part, found),
+        Some(None) => {
             let what = say!(
                 "{name} passes, but a few runs find few bugs",
                 "{name} 通过了，但是几次运行找不到多少错误"
             );
             (what, command("finish", part), finishes())
         }
-        Some(look) if look.leaves_only_finish() => {
-            (why_incomplete(part, look), command("finish", part), finishes())
-        }
-        Some(look) => (why_incomplete(part, look), command("test", part), continues()),
         None => {
             let what = say!(
                 "test your present code with the graded tests and the second look of {name}",
@@ -86,51 +79,41 @@ pub(super) fn after_graded_tests(part: &Part, look: Option<&Look>) -> String {
     paragraph("next", &what) + &ways(&[(&command, &effect)])
 }
 
-/// Reminds the learner of a failed simulation of the second look.
-pub(super) fn finding(label: &str, part: &Part, run: &FailedRun) -> String {
+/// Reminds the learner of what the second look has found.
+pub(super) fn finding(label: &str, part: &Part, Finding { what, again, .. }: &Finding) -> String {
     let name = &part.name;
-    let found = printable(&run.diagnosis.headline);
+    let found = printable(what);
     let what = say!(
         "fix what the second look at {name} has found: {found}",
         "修正 {name} 的复查发现的问题：{found}"
     );
-    paragraph(label, &what) + &line("", &run.again)
+    paragraph(label, &what) + &line("", again)
 }
 
-/// Returns the end of `lab test` for the parts that have passed without advice: their levels, and
-/// one command. A part has no look if its code has changed meanwhile.
-pub fn after_test(course: &Course, looks: &[(&Part, Option<Look>)]) -> String {
+/// Returns the levels of the parts that have passed `lab test`, and one command.
+pub fn after_test(course: &Course, looks: &[(&Part, &Look)]) -> String {
     let progress = Progress::kept();
     let open = open(root());
     let mut text = String::new();
     for (part, look) in looks {
-        let has_unit_tests = look.as_ref().is_some_and(|look| look.steps.has_passed());
-        let mut steps = Level::of_steps(part, has_unit_tests);
-        if look.as_ref().is_some_and(|look| look.steps.stopped.is_some()) {
+        let mut steps = Level::of_steps(part, look.steps.passed > 0);
+        if look.steps.failed_strict.is_some() {
             steps = Level::Open;
         }
         if let Some(task) = open.iter().find(|task| task.part == part.name) {
             text += &paragraph("note", &open_task(task));
             steps = Level::Open;
         }
-        text += &levels(part, steps, look.as_ref(), &progress);
+        text += &levels(part, steps, Some(look), &progress);
     }
     let is_finished = |part: &Part| progress.tracked.is_done(part) || is_given(part, &progress);
     let is_ready =
         |part| matches!(need_in(course, part, &progress, &open), Need::Finish | Need::Nothing);
     let unfinished = looks.iter().map(|(part, _)| *part).find(|part| !is_finished(part));
-    let (command, effect) = match (looks.last(), unfinished) {
-        (None, _) => return text,
-        (Some((part, None)), _) => {
-            (command("test", part), say!("tests the new code", "测试新的代码"))
-        }
-        (Some((part, Some(look))), _) if !look.leaves_only_finish() => {
-            (command("test", part), continues())
-        }
-        (_, Some(part)) if is_ready(part) => (command("finish", part), finishes()),
-        _ => return text + &what_is_left(),
-    };
-    text + &line("next", &format!("{command}  {effect}"))
+    text + &match unfinished.filter(|part| is_ready(part)) {
+        Some(part) => line("next", &format!("{}  {}", command("finish", part), finishes())),
+        None => what_is_left(),
+    }
 }
 
 fn open_task(task: &Task) -> String {
@@ -162,10 +145,6 @@ fn command(verb: &str, part: &Part) -> String {
 
 fn finishes() -> String {
     say!("looks for rare bugs, and finishes the part", "查找少见的错误，并完成这一部分")
-}
-
-fn continues() -> String {
-    say!("continues the second look", "继续做复查")
 }
 
 #[test]

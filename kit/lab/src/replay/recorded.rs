@@ -91,7 +91,7 @@ fn arguments_for(
     request.mode = Mode::Os;
     request.time_limit_seconds = recorded.time_limit_seconds;
     request.memory_mib = recorded.memory_mib;
-    request.rules_required = recorded.rules_required;
+    request.facts = recorded.facts;
     request.scenario = recorded.scenario;
     Ok((arguments, header))
 }

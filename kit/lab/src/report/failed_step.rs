@@ -76,8 +76,8 @@ pub fn stopped(part: &str, number: usize, failure: &UnitFailure) -> String {
     let seconds = REAL_TIME.as_secs();
     let why = match failure.stop {
         Some(Stop::BusyMachine) => say!(
-            "was stopped after {seconds} s, because the machine was busy",
-            "在 {seconds} 秒后被停止，因为机器繁忙"
+            "has not ended for minutes, on a busy machine",
+            "在繁忙的机器上过了几分钟仍然没有结束"
         ),
         Some(Stop::LongWait) => say!(
             "was stopped after {seconds} s. If that happens again on an idle machine, a thread of \

@@ -2,9 +2,11 @@
 
 use crate::exit::Exit;
 use crate::grading::WarningJson;
+use crate::look::{Finding, UnclearRun};
+use crate::report::facts::missing_facts;
 use crate::report::reached::PartCoverage;
-use crate::report::summary::missing_facts;
 use crate::run::results::{Results, Score, TestResults, group_by_cause};
+use crate::second_look::TakenLook;
 use course::{ReferenceCoverage, Run, RunVerdict, sorted, version};
 use serde::Serialize;
 use std::cmp::{Ordering, Reverse};
@@ -26,12 +28,22 @@ pub struct TestReportJson<'r> {
     cpu_seconds: f64,
     peak_memory_bytes: u64,
     total: Score,
-    /// What grading would refuse or ignore. The points do not depend on it.
+    /// What grading would refuse or ignore. It is empty outside a class's handout.
     grading_warnings: Vec<WarningJson>,
     /// The facts without which some rules were not checked.
     missing_facts: BTreeSet<String>,
     parts: Vec<PartJson<'r>>,
     tests: Vec<TestJson<'r>>,
+    /// One per part that has had a look. Only the last one can have failed.
+    second_look: Vec<LookJson<'r>>,
+}
+
+#[derive(Debug, Serialize)]
+struct LookJson<'r> {
+    part: &'r str,
+    ended: &'static str,
+    finding: Option<&'r Finding>,
+    without_result: &'r [UnclearRun],
 }
 
 #[derive(Debug, Serialize)]
@@ -86,7 +98,7 @@ struct FailureGroupJson<'r> {
 impl<'r> TestReportJson<'r> {
     /// Describes an invocation that ends with `exit`.
     pub fn new(results: &'r Results, jobs: usize, exit: Exit) -> TestReportJson<'r> {
-        let (tests, findings) = (results.tests.iter(), restrictions::check(course::root()));
+        let tests = results.tests.iter();
         TestReportJson {
             version: FORMAT_VERSION,
             kit_version: version(),
@@ -99,11 +111,32 @@ impl<'r> TestReportJson<'r> {
             cpu_seconds: results.cpu().as_secs_f64(),
             peak_memory_bytes: results.peak_memory().map_or(0, |(_, bytes)| bytes),
             total: results.total_score(),
-            grading_warnings: findings.iter().map(WarningJson::from).collect(),
+            grading_warnings: Vec::new(),
             missing_facts: missing_facts(results).iter().map(ToString::to_string).collect(),
             parts: PartJson::all(results),
             tests: tests.map(|test| TestJson::new(test, results.runs_per_test())).collect(),
+            second_look: Vec::new(),
         }
+    }
+
+    pub fn with_warnings(self, findings: &[restrictions::Finding]) -> TestReportJson<'r> {
+        TestReportJson {
+            grading_warnings: findings.iter().map(WarningJson::from).collect(),
+            ..self
+        }
+    }
+
+    pub fn with_looks(self, looks: &'r [TakenLook]) -> TestReportJson<'r> {
+        let describe = |taken: &'r TakenLook| {
+            let look = taken.result.as_ref().ok();
+            LookJson {
+                part: &taken.part.name,
+                ended: taken.exit().name(),
+                finding: look.and_then(|look| look.finding.as_ref()),
+                without_result: look.map_or(&[], |look| &look.without_result),
+            }
+        };
+        TestReportJson { second_look: looks.iter().map(describe).collect(), ..self }
     }
 
     /// Adds the reports of failures, which are in the order of the tests.

@@ -89,14 +89,28 @@ pub fn final_summary(results: &Results, exit: Exit, colors: Colors) -> String {
         Exit::KitFault | Exit::NotBuilt | Exit::Usage => RunVerdict::Kit,
     };
     let word = if is_unfinished { colors.unfinished() } else { colors.paint(verdict, verdict) };
-    let untested = if is_unfinished { untested_line(results) } else { String::new() };
+    let has_untested = is_unfinished && results.untested().next().is_some();
+    let untested = if has_untested { untested_line(results) } else { String::new() };
     let runs = counted_runs(results, results.finished_runs());
     let asked = results.setup.asked.join(" ");
     let took = format_duration(Duration::from_secs_f64(results.wall_seconds));
     let commit = results.setup.commit.as_ref().map(|commit| format!(", commit {commit}"));
     let (kit, commit) = (&results.setup.kit_version, commit.unwrap_or_default());
     let failed = with_thousands_separators(results.sum(|test| test.failed));
-    format!("{untested}{word}  {runs} of {asked} in {took}, {failed} failed (kit {kit}{commit})\n")
+    let counts = format!("{runs} of {asked} in {took}{}, {failed} failed", least_runs(results));
+    format!("{untested}{word}  {counts} (kit {kit}{commit})\n")
+}
+
+/// Says how often the least tested test has run, because most runs are those of the shortest tests.
+fn least_runs(results: &Results) -> String {
+    let runs_of = |name: &str| results.sum(|it| u64::from(it.name == name) * it.counted_runs());
+    let has_several = results.tests.len() > results.modes().len() && !results.is_hunt();
+    match results.tests.iter().map(|test| runs_of(&test.name)).min().filter(|_| has_several) {
+        None | Some(0) => String::new(),
+        Some(runs) => {
+            format!(", each test at least {}", counted(with_thousands_separators(runs), "time"))
+        }
+    }
 }
 
 fn untested_line(results: &Results) -> String {
@@ -113,7 +127,8 @@ fn counted_runs(results: &Results, runs: u64) -> String {
 /// Draws a badge for a README, 20 pixels high. It says which tests ran, and how often they passed.
 pub fn badge(results: &Results) -> String {
     let asked = results.setup.asked.join(" ");
-    let runs = format!("{} runs, 0 failed", with_thousands_separators(results.finished_runs()));
+    let runs = with_thousands_separators(results.finished_runs());
+    let runs = format!("{runs} runs{}, 0 failed", least_runs(results));
     // Letters of this size are at most 7 pixels wide.
     let [left, right] = [&asked, &runs].map(|text| 7 * text.chars().count() + 10);
     let (width, middle, end) = (left + right, left / 2, left + right / 2);

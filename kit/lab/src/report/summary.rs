@@ -4,8 +4,8 @@
 use crate::report::color::Colors;
 use crate::run::results::{Results, Score, TestResults};
 use crate::select::SelectedTest;
-use crate::text::{counted, printable, wrapped};
-use course::{Course, MAKE, MissingFact, NoteId, Part, Run, RunVerdict, SortedMap, SortedSet};
+use crate::text::{counted, printable};
+use course::{Course, MAKE, NoteId, Part, RunVerdict, SortedMap};
 use std::fmt::Write;
 use std::time::Duration;
 
@@ -55,39 +55,6 @@ pub fn notes_of_passed_runs(results: &Results) -> String {
     }
     if notes.len() > MAX_LISTED_NOTES {
         let _ = writeln!(text, "... and {} more notes", notes.len() - MAX_LISTED_NOTES);
-    }
-    text
-}
-
-/// Returns the facts that any run lacked, each once.
-pub fn missing_facts<'r>(results: &'r Results) -> Vec<&'r MissingFact> {
-    let runs = results.tests.iter().flat_map(|test| &test.runs);
-    runs.flat_map(Run::missing_facts).collect::<SortedSet<_>>().into_iter().collect()
-}
-
-/// If rules were skipped for lack of facts, says which facts are missing and how to add them.
-pub fn skipped_rules(results: &Results, width: usize) -> String {
-    let missing = missing_facts(results);
-    if missing.is_empty() {
-        return String::new();
-    }
-    let of_messages: Vec<String> = missing.iter().filter_map(|fact| fact.message()).collect();
-    let of_shards = missing.iter().filter(|fact| matches!(fact, MissingFact::Shards(_)));
-    let of_shards: Vec<String> = of_shards.map(ToString::to_string).collect();
-    let mut text = String::new();
-    let mut warn = |what: String| {
-        let what = format!("some invariants were not checked: {}", printable(&what));
-        text += &(wrapped(&what, width, ["warning ", "        "]).join("\n") + "\n");
-    };
-    if !of_messages.is_empty() {
-        let messages = of_messages.join(", ");
-        warn(format!("no fact for {messages}; see docs/the-kit.md#what-a-message-says"));
-    }
-    if !of_shards.is_empty() {
-        warn(format!(
-            "{}; use ShardRecorder (docs/what-the-tests-promise.md)",
-            of_shards.join(", ")
-        ));
     }
     text
 }
@@ -242,24 +209,4 @@ fn the_last_line_gives_the_time_and_names_the_largest_process() {
     }
     let text = costs_line(&results, Duration::from_secs(7));
     assert!(text.contains(" s, 7.0 s of CPU, largest test process 3 MiB ("), "{text}");
-}
-
-#[test]
-fn each_missing_fact_is_named_once_with_what_to_do() {
-    let course = crate::sample::course();
-    let tests = crate::sample::all(&course);
-    let mut results = Results::new(&tests[..3], course::Mode::Os, 1);
-    results.add(0, crate::sample::run(RunVerdict::Pass, 1, 3));
-    assert_eq!(skipped_rules(&results, 80), "");
-    for (test, rpcs) in [(1, &["Raft.A"][..]), (2, &["Raft.A", "Raft.B"])] {
-        let facts = rpcs.iter().map(|rpc| MissingFact::Request(rpc.to_string())).collect();
-        let own = course::Note::new(NoteId::Other, "rules not checked: a scenario's own note");
-        let notes = vec![course::Note::of_missing_facts(facts), own];
-        results.add(test, Run { notes, ..crate::sample::run(RunVerdict::Pass, 1, 3) });
-    }
-    assert_eq!(
-        skipped_rules(&results, 80),
-        "warning some invariants were not checked: no fact for Raft.A, Raft.B; see\n        \
-         docs/the-kit.md#what-a-message-says\n"
-    );
 }

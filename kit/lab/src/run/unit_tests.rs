@@ -11,7 +11,7 @@ use crate::run::cargo::{Cargo, Executable};
 use crate::run::interrupt::Interrupt;
 use crate::run::load::is_machine_busy;
 use crate::sources::sources;
-use course::{KillReason, ProcessExit, limit_resources};
+use course::{KillReason, MAX_SLOWDOWN, ProcessExit, limit_resources};
 use labos::signal::{self, SIGHUP, SIGINT, SIGKILL, SIGTERM};
 use serde::{Deserialize, Serialize};
 use std::fs;
@@ -21,7 +21,8 @@ use std::time::Duration;
 /// The CPU time of a test. The tests of the steps need a few milliseconds.
 const CPU_TIME: Duration = Duration::from_secs(2);
 
-/// The real time of a test that gets no CPU, or waits. A test that reaches it has no result.
+/// The real time after which a test that waits is stopped, without a result. On a busy machine, the
+/// test then runs again, and gets [`MAX_SLOWDOWN`] times as long.
 pub const REAL_TIME: Duration = Duration::from_secs(30);
 
 /// The address space of a test, of which its threads reserve much more than they use.
@@ -158,11 +159,19 @@ impl<'i> UnitTests<'i> {
     }
 
     fn run_program(&self, arguments: &[&str]) -> Ended {
+        let ended = self.run_within(arguments, REAL_TIME);
+        match ended.stop {
+            Some(Stop::BusyMachine) => self.run_within(arguments, REAL_TIME * MAX_SLOWDOWN),
+            _ => ended,
+        }
+    }
+
+    fn run_within(&self, arguments: &[&str], time: Duration) -> Ended {
         let mut command = Command::new(&self.program.file);
         command.args(arguments).current_dir(&self.program.directory).env("RUST_BACKTRACE", "0");
         limit_resources(&mut command, CPU_TIME, MEMORY_MIB, FILE_MIB);
         let not_started = |output| Ended { has_passed: false, stop: Some(Stop::Outside), output };
-        match self.interrupt.supervisor.run(command, REAL_TIME) {
+        match self.interrupt.supervisor.run(command, time) {
             Ok(Some((exit, output))) => Ended {
                 has_passed: exit.status.success(),
                 stop: why_stopped(&exit, is_machine_busy),

@@ -1,271 +1,281 @@
-//! Runs the checks of a second look, and gives way to tests on real threads.
+//! Runs the checks of a second look, and decides which of their failures prove a bug.
 
-use super::stages;
+use super::{stages, words};
 use crate::arguments::TestArguments;
 use crate::diagnose::Inquiry;
-use crate::exit::CommandError;
+use crate::exit::{CommandError, Exit};
+use crate::kept_runs;
 use crate::language::say;
-use crate::look::{FailedRun, Look, MAX_TIME_OF_STAGE, Stop};
+use crate::look::{Doubt, Finding, Look, UnclearRun};
+use crate::report::color::Colors;
+use crate::report::diagnosis::Diagnosis;
+use crate::report::failed_step;
 use crate::report::failure::Failure;
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::Interrupt;
-use crate::run::load::is_machine_busy;
 use crate::run::reproduce::command_to_simulate;
-use crate::run::results::{Results, TestResults};
+use crate::run::results::Results;
 use crate::run::runner::Runner;
-use crate::run::simulate::is_at_limit;
-use crate::run::turns::{are_real_threads_running, claim_second_look};
+use crate::run::unit_tests::FailedStep;
 use crate::select::SelectedTest;
-use crate::session::{RunLoop, Session, selected};
+use crate::session::{BuildOutput, RunLoop, Session, selected};
 use crate::sources::is_unedited_reference;
 use crate::status::Status;
 use crate::steps::test_steps;
-use course::{CauseId, Course, Mode, Part, Run, RunVerdict, Seeds};
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::mpsc::{RecvTimeoutError, channel};
-use std::thread;
-use std::time::{Duration, Instant};
+use course::{CauseId, Course, Mode, NoteId, Part, Run, RunVerdict, Seeds, TestRequest};
 
-/// How often to check whether another command has started tests on real threads.
-const POLL_INTERVAL: Duration = Duration::from_millis(50);
-
-/// Why a second look has no result.
-pub enum Skipped {
-    Interrupted,
-    Edited,
-    /// Another command runs tests on real threads, or takes a second look.
-    OtherTests,
-    Error(String),
+pub struct Search<'s> {
+    pub course: &'s Course,
+    pub part: &'s Part,
+    /// The settings of the graded tests, with the build of the look.
+    pub common: &'s TestArguments,
+    pub interrupt: &'s Interrupt,
 }
 
-impl From<CommandError> for Skipped {
-    fn from(error: CommandError) -> Skipped {
-        Skipped::Error(error.message)
-    }
+/// What the screen says about a finding.
+pub struct Shown {
+    /// The line with the test and its seed. A step test has none.
+    pub heading: String,
+    pub diagnosis: Diagnosis,
 }
 
-/// Runs the checks that a look lacks, and repeats its finding.
-pub fn search(
-    course: &Course,
-    part: &Part,
-    common: &TestArguments,
-    look: &mut Look,
-) -> Result<(), Skipped> {
-    let target = &Cargo::new(&Interrupt::default()).target_directory()?;
-    let _claim = claim_second_look(target).ok_or(Skipped::OtherTests)?;
-    if are_real_threads_running(target) {
-        return Err(Skipped::OtherTests);
-    }
-    let search = &Search {
-        interrupt: Interrupt::watch().map_err(CommandError::from)?,
-        has_given_way: AtomicBool::new(false),
-        has_deadline: !look.stop.as_ref().is_some_and(Stop::is_by_clock),
-    };
-    let name = &part.name;
-    let _status = Status::announce(&say!(
-        "Taking a second look at {name}. Ctrl-C or the argument ADVICE=0 skips it.",
-        "正在复查 {name}。按 Ctrl-C 或者加上参数 ADVICE=0 可以跳过。"
-    ));
-    thread::scope(|scope| {
-        let (sender, receiver) = channel();
-        scope.spawn(move || sender.send(search.run_checks(course, part, common, look)).is_ok());
-        loop {
-            match receiver.recv_timeout(POLL_INTERVAL) {
-                Ok(_) if search.interrupt.signal().is_some() => return Err(Skipped::Interrupted),
-                Ok(_) if search.is_cancelled() => return Err(Skipped::OtherTests),
-                Ok(ended) => return Ok(ended?),
-                Err(RecvTimeoutError::Timeout) => {}
-                Err(error) => return Err(Skipped::Error(error.to_string())),
-            }
-            search.has_given_way.fetch_or(are_real_threads_running(target), Ordering::SeqCst);
-            // A stage may have resumed the supervisor since the last time.
-            if search.is_cancelled() {
-                search.interrupt.supervisor.kill();
-            }
+/// What a failed run says about the solution.
+enum Judgement {
+    /// This run, which is the only one of its process, proves a bug.
+    Bug(Box<Run>),
+    /// The run has failed only because an earlier seed of its process had changed a `static`.
+    PassesAlone,
+    Unclear(Doubt),
+}
+
+impl Search<'_> {
+    /// Runs the checks up to the first finding, and adds their results to the look.
+    pub fn run(&self, look: &mut Look) -> Result<Option<Shown>, CommandError> {
+        let name = &self.part.name;
+        let _status = Status::announce(&say!(
+            "Taking a second look at {name}. The argument ADVICE=0 leaves it out.",
+            "正在复查 {name}。加上参数 ADVICE=0 可以不做复查。"
+        ));
+        let searched = self.check_interrupt().and_then(|()| self.run_checks(look));
+        // A check that was cut off may look like a failure or like a fault.
+        if !matches!(&searched, Ok(Some(_))) {
+            self.check_interrupt()?;
         }
-    })
-}
-
-struct Search {
-    interrupt: Interrupt,
-    /// Whether another command has started tests on real threads.
-    has_given_way: AtomicBool,
-    has_deadline: bool,
-}
-
-impl Search {
-    fn is_cancelled(&self) -> bool {
-        self.interrupt.signal().is_some() || self.has_given_way.load(Ordering::SeqCst)
+        searched
     }
 
-    fn run_checks(
-        &self,
-        course: &Course,
-        part: &Part,
-        common: &TestArguments,
-        look: &mut Look,
-    ) -> Result<(), CommandError> {
-        let cargo = Cargo::new(&self.interrupt).silent();
+    fn run_checks(&self, look: &mut Look) -> Result<Option<Shown>, CommandError> {
+        let Search { course, part, common, interrupt } = *self;
+        let cargo = Cargo::new(interrupt).silent();
         // A newcomer's first command tests our own solution, which is not worth a longer build.
-        let may_compile = !is_unedited_reference(part);
-        look.is_of_reference = !may_compile;
-        if may_compile {
+        look.is_of_reference = is_unedited_reference(part);
+        if !look.is_of_reference {
             let artifacts = cargo.open_artifacts()?;
-            look.steps = test_steps(part.student_crate(), part, &self.interrupt, &artifacts);
+            look.steps = test_steps(part.student_crate(), part, interrupt, &artifacts);
         }
-        let mut stops = Vec::new();
+        // A failed run shows the harm of a failed step, so the simulations run in any case.
         for arguments in stages::of(course, part, common, look.is_long) {
             let mut tests = selected(course, &arguments)?;
-            tests.retain(|selected| may_compile || selected.part.binary == part.binary);
-            let mut deadline = None;
-            while look.failed_run.is_none() && !self.is_cancelled() {
-                tests.retain(|selected| look.lacks_seeds(&selected.test.name, arguments.runs()));
-                if tests.is_empty() {
-                    break;
-                }
-                let session = Session::within(self.interrupt.clone(), &arguments, tests.clone());
-                let stop = self.simulate(&session, &cargo, &mut deadline, look)?;
-                match &stop {
-                    Some(Stop::Unclear(name)) => tests.retain(|it| it.test.name != *name),
-                    Some(_) => tests.clear(),
-                    None => {}
-                }
-                stops.extend(stop);
+            tests.retain(|selected| !look.is_of_reference || selected.part.binary == part.binary);
+            if tests.is_empty() {
+                continue;
+            }
+            let session = Session::within(interrupt.clone(), &arguments, tests);
+            let built = session.build_with(&cargo, session.profile())?;
+            if let Some((test, run)) = self.simulate(&session, &built, look)? {
+                let inquiry = Inquiry { session: &session, built: &built, selected: &test };
+                return Ok(Some(explain_run(&inquiry, run, look)));
             }
         }
-        look.is_complete = stops.is_empty() && look.steps.stopped.is_none();
-        if !self.is_cancelled() {
-            // The next command needs the reason that it can do something about.
-            let rank = |stop: &Stop| (!stop.is_by_clock(), matches!(stop, Stop::Unclear(_)));
-            look.stop = stops.into_iter().min_by_key(rank);
+        self.check_interrupt()?;
+        if let Some(step) = look.steps.failed.clone() {
+            // If this fails, commands without arguments take an earlier failure.
+            let _ = kept_runs::set_failed_step(&cargo.open_artifacts()?, &step);
+            return Ok(Some(explain_step(&step, look)));
         }
-        Ok(())
+        let stopped = look.steps.stopped.as_ref();
+        let stopped = stopped.map(|it| failed_step::stopped(&it.part, it.number, &it.failure));
+        let slow = look.without_result.iter().find(|run| run.why == Doubt::TooSlow);
+        match stopped.or(slow.map(|run| format!("{}: {}", words::doubt(run), run.again))) {
+            Some(message) => Err(CommandError { exit: Exit::Undecided, message }),
+            None => Ok(None),
+        }
     }
 
-    /// Plays the missing seeds of a stage until its first failure, and adds the result to the look.
-    /// Unless it returns a reason to stop, it has found a failure, or more seeds have passed.
-    fn simulate(
+    /// Plays the seeds of a stage. Returns the run with the lowest seed that proves a bug, so that
+    /// the finding does not depend on which worker was fastest.
+    fn simulate<'c>(
         &self,
-        session: &Session,
-        cargo: &Cargo,
-        deadline: &mut Option<Instant>,
+        session: &Session<'c>,
+        built: &BuildOutput,
         look: &mut Look,
-    ) -> Result<Option<Stop>, CommandError> {
-        let supervisor = &self.interrupt.supervisor;
-        let built = session.build_with(cargo, session.profile())?;
-        let mut results = Results::new(&session.tests, Mode::Sim, session.arguments.runs());
-        for test in &mut results.tests {
-            test.done = look.passed.get(&test.name).cloned().unwrap_or_default();
-        }
-        // The time of a stage begins after its first build.
-        let deadline = *deadline.get_or_insert_with(|| Instant::now() + MAX_TIME_OF_STAGE);
-        let deadline = self.has_deadline.then_some(deadline);
-        let is_overdue = || deadline.is_some_and(|deadline| Instant::now() > deadline);
-        // A failure stops the other workers, which may have had lower seeds. Those are played
-        // afterwards, so that the finding does not depend on which worker was fastest.
-        let mut end = u64::MAX;
+    ) -> Result<Option<(SelectedTest<'c>, Run)>, CommandError> {
+        let seeds = session.arguments.runs();
+        let mut results = Results::new(&session.tests, Mode::Sim, seeds);
+        // The failures that prove nothing, each as its seed and the index of its test.
+        let mut dismissed = Vec::new();
         loop {
-            let known = count_failures(&results);
-            RunLoop::new(session, &built, deadline).before(end).run(&mut results, &mut |_, _| {
-                if is_overdue() {
-                    supervisor.stop();
+            let known = failures(&results, &dismissed);
+            let end = known.first().map_or(u64::MAX, |(seed, _)| seed + 1);
+            RunLoop::new(session, built, None).before(end).run(&mut results, &mut |_, _| {});
+            self.check_interrupt()?;
+            self.interrupt.supervisor.resume();
+            let mut runs = results.tests.iter().flat_map(|test| &test.runs);
+            if let Some(fault) = runs.find(|run| run.verdict == RunVerdict::Kit) {
+                return Err(CommandError::kit_fault(fault.in_brief()));
+            }
+            // A new failure has stopped the other workers, which may have had lower seeds.
+            if failures(&results, &dismissed) != known {
+                continue;
+            }
+            let Some(&(seed, index)) = known.first() else { break };
+            let test = &mut results.tests[index];
+            let selected = *test.selected();
+            let is_it = |run: &&mut Run| run.seed == seed && run.verdict.is_failure();
+            let run = test.runs.iter_mut().find(is_it).expect("the failure is among the runs");
+            let judgement = judge(&session.runner(built), &selected, run);
+            self.check_interrupt()?;
+            match judgement? {
+                Judgement::Bug(run) => return Ok(Some((selected, *run))),
+                Judgement::PassesAlone => run.verdict = RunVerdict::Pass,
+                Judgement::Unclear(why) => {
+                    add_doubt(look, &selected, seed, why);
+                    // Each further seed may take as long as this one.
+                    if why == Doubt::TooSlow {
+                        test.done.add(0..seeds.into());
+                    }
                 }
-            });
-            supervisor.resume();
-            let has_new_failure = count_failures(&results) > known;
-            match first_reported(&results) {
-                Some((_, run)) if has_new_failure && !self.is_cancelled() => end = run.seed + 1,
-                _ => break,
             }
+            dismissed.push((seed, index));
         }
-        let was_overdue = is_overdue();
-        for test in &results.tests {
-            let passed = look.passed.entry(test.name.clone()).or_default();
-            for run in test.runs.iter().filter(|run| run.verdict == RunVerdict::Pass) {
-                passed.add(run.seed..run.seed + 1);
-            }
+        if results.first_missing_run() < seeds.into() {
+            let why = say!("a simulation ended early", "一次模拟提前结束了");
+            return Err(CommandError::kit_fault(why));
         }
-        if let Some((test, run)) = first_reported(&results) {
-            let selected = test.selected();
-            return Ok(self.examine(&Inquiry { session, built: &built, selected }, run, look));
-        }
-        let lacks_seeds =
-            |test: &TestResults| look.lacks_seeds(&test.name, session.arguments.runs());
-        Ok(match results.tests.iter().any(lacks_seeds) && !self.is_cancelled() {
-            false => None,
-            true if !was_overdue => {
-                Some(Stop::Fault(say!("a simulation ended early", "一次模拟提前结束了")))
-            }
-            true if is_machine_busy() => Some(Stop::BusyMachine),
-            true => Some(Stop::Time),
-        })
+        count_passes(&results, look);
+        Ok(None)
     }
 
-    /// Decides about a run that has not passed. It becomes the look's finding, or is dismissed as
-    /// chance, or is a reason to stop.
-    fn examine(&self, inquiry: &Inquiry, run: &Run, look: &mut Look) -> Option<Stop> {
-        let Inquiry { session, built, selected } = *inquiry;
-        if run.verdict == RunVerdict::Kit {
-            return Some(Stop::Fault(run.in_brief()));
-        }
-        // A run has a hash if it has reached its limit in virtual time, and not on the clock.
-        if run.verdict == RunVerdict::Timeout && run.hash().is_none() && is_machine_busy() {
-            return Some(Stop::BusyMachine);
-        }
-        let test = selected.test.name.clone();
-        if !run.verdict.is_failure() || is_at_limit(run) {
-            return Some(Stop::Unclear(test));
-        }
-        let runner = session.runner(built);
-        let Some(is_confirmed) = is_confirmed(&runner, selected, run) else {
-            return Some(Stop::Unclear(test));
-        };
-        if !is_confirmed {
-            look.passed.entry(test).or_default().add(run.seed..run.seed + 1);
-            return None;
-        }
-        let mut run = run.clone();
-        runner.keep_full_log(selected, &mut run);
-        inquiry.simulate(&mut run);
-        let failure = Failure { step: look.steps.failed.as_ref(), ..Failure::new(selected, &run) };
-        let diagnosis = failure.report(session.screen().width).diagnosis;
-        let again = command_to_simulate(selected, run.seed);
-        look.failed_run = Some(FailedRun { diagnosis, again, files: run.files });
-        None
+    fn check_interrupt(&self) -> Result<(), CommandError> {
+        let Some(signal) = self.interrupt.signal() else { return Ok(()) };
+        let message = say!("it was interrupted", "它被中断了");
+        Err(CommandError { exit: Exit::Interrupted(signal), message })
     }
 }
 
-/// Returns the runs that have not passed, each with its test, in the order of the tests.
-fn reported<'r, 'c>(
-    results: &'r Results<'c>,
-) -> impl Iterator<Item = (&'r TestResults<'c>, &'r Run)> {
-    let runs = results.tests.iter().flat_map(|test| test.runs.iter().map(move |run| (test, run)));
-    runs.filter(|(_, run)| run.is_reported())
+/// Returns the seed and the index of the test for each failure that is not dismissed, in order.
+fn failures(results: &Results, dismissed: &[(u64, usize)]) -> Vec<(u64, usize)> {
+    let mut found = Vec::new();
+    for (index, test) in results.tests.iter().enumerate() {
+        let failed = test.runs.iter().filter(|run| run.verdict.is_failure());
+        found.extend(failed.map(|run| (run.seed, index)).filter(|it| !dismissed.contains(it)));
+    }
+    course::sorted::sort(&mut found);
+    found
 }
 
-/// Counts the reported runs, except faults of the machine. Each round replays the seed of such a
-/// fault, so counting it could keep the loop running for ever.
-fn count_failures(results: &Results) -> usize {
-    reported(results).filter(|(_, run)| run.verdict.is_telling()).count()
-}
-
-/// Returns the reported run with the lowest seed. If several tests have one, the first test wins.
-fn first_reported<'r, 'c>(results: &'r Results<'c>) -> Option<(&'r TestResults<'c>, &'r Run)> {
-    reported(results).min_by_key(|(_, run)| run.seed)
-}
-
-/// Whether a failure is due neither to chance, nor to a `static` that an earlier seed has changed.
-/// Returns `None` if a run that should show this neither passes nor fails in the same way.
-fn is_confirmed(runner: &Runner, selected: &SelectedTest, run: &Run) -> Option<bool> {
-    let cause = run.failure_cause();
-    let fails_alone = |seed| {
-        let outcome = runner.simulate_batch(selected, Seeds::one(seed), &runner.request).ok()?;
-        let other = outcome.results.first()?;
-        let is_alike = other.verdict.is_failure() && other.failure_cause().id == cause.id;
-        (is_alike || other.verdict == RunVerdict::Pass).then_some(is_alike)
+fn judge(runner: &Runner, selected: &SelectedTest, run: &Run) -> Result<Judgement, CommandError> {
+    let simulate = |seed, request: &TestRequest| {
+        let outcome = runner.simulate_batch(selected, Seeds::one(seed), request)?;
+        let run = outcome.results.into_iter().next().unwrap_or_default();
+        match run.verdict.is_telling() {
+            true => Ok(run),
+            false => Err(CommandError::kit_fault(run.in_brief())),
+        }
     };
-    let ran_alone = run.after_seeds == Some(Seeds::one(run.seed));
-    // Two given seeds fail such a check by chance once in a million times.
-    let is_statistical = CauseId::from_id(&cause.id).is_some_and(CauseId::is_statistical);
-    Some((ran_alone || fails_alone(run.seed)?) && (!is_statistical || fails_alone(run.seed + 1)?))
+    let request = &runner.request;
+    let has_run_alone = run.after_seeds == Some(Seeds::one(run.seed));
+    let is_final = has_run_alone || !is_certain(run);
+    let run = if is_final { run.clone() } else { simulate(run.seed, request)? };
+    if run.verdict == RunVerdict::Pass {
+        return Ok(Judgement::PassesAlone);
+    }
+    if !is_certain(&run) {
+        return Ok(Judgement::Unclear(Doubt::TooSlow));
+    }
+    // A correct solution fails such a check with two given seeds once in a million times.
+    let cause = run.failure_cause().id;
+    if CauseId::from_id(&cause).is_some_and(CauseId::is_statistical) {
+        let next = simulate(run.seed + 1, request)?;
+        if !next.verdict.is_failure() || next.failure_cause().id != cause {
+            return Ok(Judgement::Unclear(Doubt::Chance));
+        }
+    }
+    // This setting changes only the scenarios that have a single server.
+    if selected.part.is_hunt() {
+        let simulation = request.simulation.clone().with("ALONE", "off");
+        if !is_certain(&simulate(run.seed, &TestRequest { simulation, ..request.clone() })?) {
+            return Ok(Judgement::Unclear(Doubt::LoneServer));
+        }
+    }
+    Ok(Judgement::Bug(Box::new(run)))
+}
+
+/// Whether a run would fail on every machine and in both builds. A run at the time limit has a hash
+/// only if that was the limit in virtual time.
+fn is_certain(run: &Run) -> bool {
+    run.verdict.is_failure() && (run.verdict != RunVerdict::Timeout || run.hash().is_some())
+}
+
+/// Counts the runs that have checked something and passed, and notes the tests that have none.
+fn count_passes(results: &Results, look: &mut Look) {
+    let is_idle = |run: &Run| run.notes.iter().any(|note| note.id == NoteId::NothingMeasured);
+    for test in &results.tests {
+        let selected = test.selected();
+        let with = |verdict| test.runs.iter().filter(move |run| run.verdict == verdict);
+        let passed = with(RunVerdict::Pass).filter(|run| !is_idle(run)).count();
+        if selected.part.is_hunt() {
+            look.scenarios += passed;
+        } else {
+            look.runs_beyond += passed;
+        }
+        if let Some(seed) = with(RunVerdict::Undecided).map(|run| run.seed).min() {
+            add_doubt(look, selected, seed, Doubt::Undecided);
+        }
+        if let Some(seed) = with(RunVerdict::Pass).map(|run| run.seed).min().filter(|_| passed == 0)
+        {
+            add_doubt(look, selected, seed, Doubt::NothingMeasured);
+        }
+    }
+}
+
+fn add_doubt(look: &mut Look, selected: &SelectedTest, seed: u64, why: Doubt) {
+    let test = selected.test.name.clone();
+    if look.without_result.iter().all(|known| known.test != test) {
+        let again = command_to_simulate(selected, seed);
+        look.without_result.push(UnclearRun { test, seed, why, again });
+    }
+}
+
+/// Makes a run the look's finding, and the run that commands without arguments take.
+fn explain_run(inquiry: &Inquiry, mut run: Run, look: &mut Look) -> Shown {
+    let Inquiry { session, built, selected } = *inquiry;
+    session.runner(built).keep_full_log(selected, &mut run);
+    inquiry.simulate(&mut run);
+    // If this fails, they take an earlier failure.
+    let _ = run.files.as_ref().map(|kept| built.artifacts.point_latest_at(kept));
+    let failure = Failure { step: look.steps.any_failed(), ..Failure::new(selected, &run) };
+    let width = session.screen().width;
+    let diagnosis = failure.report(width).diagnosis;
+    let heading = failure.heading(Colors::for_stdout(), width);
+    look.finding = Some(Finding {
+        test: selected.test.name.clone(),
+        seed: Some(run.seed),
+        cause: Some(run.failure_cause().id),
+        what: diagnosis.headline.clone(),
+        again: command_to_simulate(selected, run.seed),
+    });
+    Shown { heading, diagnosis }
+}
+
+fn explain_step(FailedStep { part, number, failure, .. }: &FailedStep, look: &mut Look) -> Shown {
+    let diagnosis = failed_step::diagnose(part, *number, failure);
+    look.finding = Some(Finding {
+        test: failure.test.clone(),
+        seed: None,
+        cause: None,
+        what: diagnosis.headline.clone(),
+        again: failed_step::command(*number, failure),
+    });
+    Shown { heading: String::new(), diagnosis }
 }

@@ -8,7 +8,6 @@ use crate::run::event::RunEvent;
 use crate::run::results::{Results, Retention};
 use crate::run::runner::Runner;
 use crate::run::schedule::{Job, JobEvent, JobQueue, chunk_sizes, run_in_parallel};
-use crate::run::turns::announce_real_threads;
 use course::{Mode, Run, RunVerdict};
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
@@ -69,8 +68,6 @@ impl<'l> RunLoop<'l> {
     /// Performs the runs that the results lack. Two modes take turns: all tests run once on real
     /// threads, then simulations run for as long as that took.
     pub fn run(&self, results: &mut Results, listen: &mut Listener) {
-        let has_real_threads = results.modes() != [Mode::Sim];
-        let _claim = has_real_threads.then(|| announce_real_threads(self.built.artifacts.target()));
         results.begin();
         let tests = self.session.tests.len();
         let first_tests = (0..results.tests.len()).step_by(tests);

@@ -15,6 +15,8 @@ pub struct TestedSteps {
     pub are_not_built: bool,
     pub passed: usize,
     pub failed: Option<FailedStep>,
+    /// The first failed test among those that ask for more than a correct solution must do.
+    pub failed_strict: Option<FailedStep>,
     /// A test that was stopped before its result. The later tests have not run.
     pub stopped: Option<FailedStep>,
     /// The steps whose tests have not run because of an open task, each with its part.
@@ -60,9 +62,9 @@ pub fn test_steps(
 }
 
 impl TestedSteps {
-    /// Whether tests have run, and all have passed.
-    pub fn has_passed(&self) -> bool {
-        self.passed > 0 && self.failed.is_none() && self.stopped.is_none()
+    /// Returns the step that may explain a failed run.
+    pub fn any_failed(&self) -> Option<&FailedStep> {
+        self.failed.as_ref().or(self.failed_strict.as_ref())
     }
 
     /// Tests the steps of a part, up to the first test that fails or is stopped.
@@ -83,8 +85,13 @@ impl TestedSteps {
             }
             let results = tests.run(&test_prefix(edition().name_in_files(part), number));
             self.passed += results.iter().filter(|result| result.is_none()).count();
-            if let Some(failure) = results.into_iter().flatten().find(counts) {
-                return Some(FailedStep { part: part.name.clone(), number, failure, later: None });
+            for failure in results.into_iter().flatten().filter(counts) {
+                let is_strict = failure.stop.is_none() && step.row.is_strict(&failure.test);
+                let failed = FailedStep { part: part.name.clone(), number, failure, later: None };
+                if !is_strict {
+                    return Some(failed);
+                }
+                self.failed_strict.get_or_insert(failed);
             }
         }
         None

@@ -58,7 +58,7 @@ fn state_of(course: &Course, part: &Part, progress: &Progress, open: &[Task]) ->
     match position.need {
         Need::Nothing if is_given(part, progress) => say!("given", "已给出"),
         Need::Nothing | Need::Finish if Look::current_finding(part).is_some() => {
-            say!("the second look found a problem", "复查发现了问题")
+            say!("the second look found a bug", "复查发现了错误")
         }
         Need::Nothing if progress.is_finished_now(part) => say!("finished", "已完成"),
         Need::Nothing if progress.tracked.is_done(part) => say!("finished earlier", "以前完成过"),

@@ -4,12 +4,12 @@
 use crate::arguments::TestArguments;
 use crate::exit::{CommandError, Exit};
 use crate::language::say;
-use crate::look::{Look, inputs_of};
 use crate::next::{next, step_of_test};
 use crate::position::{Need, Position, current_part, failed_test, need_in};
 use crate::progress::{Last, Progress};
 use crate::report::console::Console;
-use crate::second_look;
+use crate::run::interrupt::Interrupt;
+use crate::second_look::{self, DueLook};
 use crate::select::{part_named, played_for};
 use crate::session::selected;
 use crate::tasks::open;
@@ -36,7 +36,7 @@ pub fn round(course: &Course, common: &TestArguments) -> Result<Exit, CommandErr
         print("\n");
     }
     if is_ready_for_tests(&position) {
-        let inputs = inputs_of(part);
+        let due = DueLook::at(part);
         let exit = run_tests(course, part, common)?;
         if let (Exit::Failed, Some(test)) = (exit, failed_test(course, part, &Progress::kept())) {
             print(&step_of_test(part, test));
@@ -45,12 +45,16 @@ pub fn round(course: &Course, common: &TestArguments) -> Result<Exit, CommandErr
             return Ok(exit);
         }
         print("\n");
-        position.look = match common.skips_advice {
-            true => Some(Look::turned_off()),
-            false => second_look::take(course, part, &inputs, &for_look(course, part, common)?),
-        };
-        if position.look.as_ref().is_some_and(Look::has_findings) {
-            return Ok(Exit::Passed);
+        if common.skips_look {
+            print(&second_look::turned_off());
+        } else {
+            let graded = arguments_for(common, &part.name, Mode::Sim, None);
+            let tests = selected(course, &graded)?;
+            let taken = due.take(course, &graded, &tests, &Interrupt::watch()?);
+            if taken.exit() != Exit::Passed {
+                return Ok(taken.exit());
+            }
+            position.look = taken.result.ok();
         }
         position.need = need_in(course, part, &Progress::kept(), &open(root()));
         if named.is_none() && current_part(course).name != part.name {
@@ -60,7 +64,10 @@ pub fn round(course: &Course, common: &TestArguments) -> Result<Exit, CommandErr
     print(&next(course, &position));
     Ok(match position.need {
         Need::Finish => {
-            print(&key_to_press(position.look.as_ref()));
+            print(&say!(
+                "\nPress f to finish the part, which may take minutes.\n",
+                "\n按 f 完成这一部分（可能需要几分钟）。\n"
+            ));
             Exit::Passed
         }
         Need::Fix(_) => Exit::Failed,
@@ -69,26 +76,6 @@ pub fn round(course: &Course, common: &TestArguments) -> Result<Exit, CommandErr
         Need::Compile(_) => Exit::NotBuilt,
         _ => Exit::Undecided,
     })
-}
-
-fn for_look(
-    course: &Course,
-    part: &Part,
-    common: &TestArguments,
-) -> Result<TestArguments, CommandError> {
-    let graded = arguments_for(common, &part.name, Mode::Sim, None);
-    Ok(second_look::arguments_after(&graded, &selected(course, &graded)?))
-}
-
-fn key_to_press(look: Option<&Look>) -> String {
-    if look.is_some_and(Look::leaves_only_finish) {
-        say!(
-            "\nPress f to finish the part, which may take minutes.\n",
-            "\n按 f 完成这一部分（可能需要几分钟）。\n"
-        )
-    } else {
-        say!("\nPress r to continue the second look.\n", "\n按 r 继续做复查。\n")
-    }
 }
 
 fn is_ready_for_tests(position: &Position) -> bool {

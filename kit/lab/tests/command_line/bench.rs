@@ -18,8 +18,13 @@ pub const COMMITS: [&str; 2] = ["69c7067", "3bc8241"];
 
 /// The course and the guide, with empty crates. The runner reads the students' crates in
 /// each command, which takes most of its time if they contain the reference.
-static SMALL_TREE: LazyLock<PathBuf> = LazyLock::new(|| {
-    let tree = Bench::new("small-tree").directory;
+static SMALL_TREE: LazyLock<PathBuf> =
+    LazyLock::new(|| small_tree(Bench::new("small-tree").directory));
+
+/// A bench uses the tree in this folder, if it has one.
+pub const OWN_TREE: &str = "tree";
+
+pub fn small_tree(tree: PathBuf) -> PathBuf {
     for folder in ["kit/course", "staff", "tests"] {
         fs::create_dir_all(tree.join(folder)).expect("writable");
     }
@@ -35,7 +40,7 @@ static SMALL_TREE: LazyLock<PathBuf> = LazyLock::new(|| {
         fs::write(tree.join(name).join("src/lib.rs"), "").expect("writable");
     }
     tree
-});
+}
 
 /// A separate target directory for the runner and the fakes.
 pub struct Bench {
@@ -64,10 +69,9 @@ impl Bench {
         command.args(arguments).current_dir(&self.directory);
         command.env("CARGO", course::root().join("kit/lab/tests/fake/cargo"));
         command.env("FAKE_TARGET", &self.directory).env("FAKE_KIT", RELEASE);
-        command.env(
-            "CARGO_MANIFEST_DIR",
-            if self.has_reference { course::root() } else { &SMALL_TREE },
-        );
+        let own_tree = Some(self.file(OWN_TREE)).filter(|tree| tree.join("kit").exists());
+        let shared_tree = if self.has_reference { course::root() } else { &SMALL_TREE };
+        command.env("CARGO_MANIFEST_DIR", own_tree.as_deref().unwrap_or(shared_tree));
         // `cargo test` sets this variable too, but the runner must not build itself again.
         command.env_remove("CARGO_PKG_NAME");
         // Wide enough for every line. Other tests check how lines are wrapped.

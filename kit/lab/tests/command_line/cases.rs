@@ -4,6 +4,7 @@
 //! | step                          | meaning                                                      |
 //! |-------------------------------|--------------------------------------------------------------|
 //! | `with the reference`          | give the runner the real solution instead of empty crates    |
+//! | `with its own tree`           | give it empty crates in `tree`, which the case may change    |
 //! | `$ MODE=sim lab test 2A`      | run this command line, with these settings                   |
 //! | `& MODE=sim lab test 2A`      | start it in the background                                   |
 //! | `awaits PATH`                 | wait until this folder exists, or this file has a whole line |
@@ -12,6 +13,7 @@
 //! | `ended PATH`                  | wait until the process with the id in this file has ended    |
 //! | `exits 1`                     | check the exit code                                          |
 //! | `says X`, `complains X`       | standard output or standard error contains X                 |
+//! | `ends X`                      | the last line of standard output begins with X               |
 //! | `omits X`, `repeats 3 X`      | standard output contains X never, or three times             |
 //! | `test 9Z => X`                | this prints only an error that contains X, and exits with 64 |
 //! | `folder PATH A B`             | the folder contains exactly these names                      |
@@ -30,7 +32,9 @@
 //! begins with `| ` continues the step above it, on a new line. In a command line, `''` is an empty
 //! argument.
 
-use crate::bench::{Bench, COMMITS, Ran, await_file, await_gone, await_that, names_in, signal};
+use crate::bench::{
+    Bench, COMMITS, OWN_TREE, Ran, await_file, await_gone, await_that, names_in, signal, small_tree,
+};
 use course::{RELEASE, RecordFile, RecordHeader, RecordedOutcome, Run, RunVerdict, TestRequest};
 use serde_json::Value;
 use std::fs;
@@ -86,7 +90,12 @@ fn hunted() {
 
 #[test]
 fn second_look() {
-    check(include_str!("cases/advice.txt"));
+    check(include_str!("cases/second-look.txt"));
+}
+
+#[test]
+fn what_a_solution_must_provide_and_avoid() {
+    check(include_str!("cases/demands.txt"));
 }
 
 #[test]
@@ -110,6 +119,7 @@ fn files_of_earlier_releases() {
     check(include_str!("cases/stored-2026.7.txt"));
     check(include_str!("cases/stored-2026.8.txt"));
     check(include_str!("cases/stored-2026.9.txt"));
+    check(include_str!("cases/stored-2027.1.txt"));
 }
 
 #[test]
@@ -144,6 +154,8 @@ fn check(cases: &str) {
         let holds = if step == "with the reference" {
             bench.has_reference = true;
             true
+        } else if step == "with its own tree" {
+            small_tree(bench.file(OWN_TREE)).exists()
         } else if let Some(line) = step.strip_prefix("$ ") {
             ran = run(&bench, line);
             true
@@ -257,6 +269,7 @@ fn holds_of(step: &str, ran: &Ran, bench: &Bench) -> bool {
     match verb {
         "exits" => ran.code.is_some_and(|code| code.to_string() == words),
         "says" => ran.stdout.contains(&words),
+        "ends" => ran.stdout.lines().last().is_some_and(|line| line.starts_with(&words)),
         "complains" => ran.stderr.contains(&words),
         "omits" => !ran.stdout.contains(&words),
         "repeats" => ran.stdout.matches(rest).count().to_string() == first,

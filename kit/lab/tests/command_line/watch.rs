@@ -147,7 +147,7 @@ fn a_key_is_answered_during_the_second_look() {
     let mut terminal = Terminal::with_watch(&bench, &[("FAKE_hunt_2a", "hang-7")]);
     let scenario = await_file(&bench.file("hanging-hunt_2a"));
     let screen = terminal.answer("g", "to return.");
-    assert!(screen.contains("because you interrupted it"), "{screen}");
+    assert!(screen.contains("it was interrupted"), "{screen}");
     await_gone(&scenario);
     terminal.answer("\nq", "ready> ");
 }

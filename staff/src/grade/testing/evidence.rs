@@ -4,7 +4,7 @@
 use crate::grade::results::sheet::{Grade, PartResults};
 use crate::grade::testing::tester::Setup;
 use crate::work_tree::Profile;
-use course::{Mode, Run};
+use course::{Facts, Mode, Run};
 use handout::files::{about, replace_file};
 use handout::tree::Tree;
 use serde::{Deserialize, Serialize};
@@ -24,6 +24,8 @@ pub struct Evidence {
     pub kit: String,
     pub optimized: bool,
     pub lone_servers: bool,
+    #[serde(default)]
+    pub facts: Facts,
     pub limits: BTreeMap<String, String>,
     pub failures: Vec<FailedRun>,
     pub sources: BTreeMap<PathBuf, String>,
@@ -54,6 +56,7 @@ impl Evidence {
             kit: setup.kit_hash.to_owned(),
             optimized: setup.profile == Profile::Optimized,
             lone_servers: pieces.iter().all(|(_, rules)| rules.lone_servers != Some(false)),
+            facts: setup.rules.facts,
             limits: limits.map(|(name, it)| (name.to_string(), it.display().to_string())).collect(),
             failures,
             sources: sources.iter().map(|(path, text)| (path.clone(), as_text(text))).collect(),

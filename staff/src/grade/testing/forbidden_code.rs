@@ -4,7 +4,7 @@
 
 use handout::tree::Tree;
 use proc_macro2::{TokenStream, TokenTree};
-use restrictions::{statics, tokens};
+use restrictions::{MutableTypes, statics, tokens};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
@@ -14,6 +14,8 @@ const MAX_NESTING: usize = 256;
 
 /// Returns the first problem: `raft/src/lib.rs:7: the servers of a test would share ...`.
 pub fn find_forbidden_code(read: &BTreeSet<PathBuf>, sources: &Tree) -> Option<String> {
+    let files = read.iter().filter_map(|path| tokens(sources.get(path)?).ok());
+    let mutable = MutableTypes::of(files.filter(|file| !is_nested_too_deeply(file.clone())));
     read.iter().find_map(|path| {
         let place = path.display();
         let Some(text) = sources.get(path) else {
@@ -23,11 +25,10 @@ pub fn find_forbidden_code(read: &BTreeSet<PathBuf>, sources: &Tree) -> Option<S
         if file.clone().is_ok_and(is_nested_too_deeply) {
             return Some(format!("{place}: it nests brackets more than {MAX_NESTING} deep"));
         }
-        match file.map(|file| statics(file).pop_first()) {
+        match file.map(|file| statics(file, &mutable).pop_first()) {
             Ok(None) => None,
             Ok(Some(line)) => Some(format!(
-                "{place}:{line}: the servers of a test would share this static: make it a field or \
-                 a const"
+                "{place}:{line}: the servers of a test would share this static: make it a field"
             )),
             Err(why) => Some(format!("{place}: {why}")),
         }

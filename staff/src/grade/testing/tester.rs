@@ -19,6 +19,7 @@ use crate::results::Results;
 use crate::work_tree::{CompileLimits, Profile, WorkTree, target_directory};
 use course::{Course, Part, RunVerdict, full_disk_message, student_crates, without_values};
 use handout::tree::{Tree, with_crates};
+use restrictions::with_proofs_for_statics;
 use std::collections::BTreeMap;
 use std::fs;
 use std::iter;
@@ -170,7 +171,10 @@ impl<'s> Tester<'s> {
     /// Puts sources into the handout. The build contains nothing of an earlier submission, so the
     /// times of the files do not matter.
     fn install(&self, sources: &Tree) -> Result<(), String> {
-        self.work_tree.replace(&with_crates(self.setup.handout, sources))?;
+        let prove =
+            |(path, text): (&PathBuf, &Vec<u8>)| (path.clone(), with_proofs_for_statics(text));
+        let sources = sources.iter().map(prove).collect();
+        self.work_tree.replace(&with_crates(self.setup.handout, &sources))?;
         self.work_tree.reset_build()?;
         self.work_tree.upgrade()
     }
@@ -261,7 +265,8 @@ impl<'s> Tester<'s> {
     /// Names the sources that the upgrade has replaced, because an error may come from that.
     fn upgraded_files(&self, sources: &Tree) -> String {
         let is_replaced = |(path, text): &(&PathBuf, &Vec<u8>)| {
-            fs::read(self.work_tree.tree.join(path)).is_ok_and(|present| present != **text)
+            let present = fs::read(self.work_tree.tree.join(path));
+            present.is_ok_and(|present| present != with_proofs_for_statics(text))
         };
         let note = |(path, _): (&PathBuf, _)| {
             format!("; `make upgrade` replaced {}, with anything added to it", path.display())

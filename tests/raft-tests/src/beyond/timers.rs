@@ -31,7 +31,7 @@
 
 use super::{silent, wait_until};
 use crate::{Cluster, ElectionTimers, Gap, Retry, Since, Value};
-use harness::{CauseId, CheckFailure, Figures, failure, note, step};
+use harness::{CauseId, CheckFailure, Figures, failure, note_nothing_measured, step};
 use labrpc::{Cut, LinkFaults};
 use labrt::rand::random_range;
 use labrt::thread::sleep;
@@ -81,19 +81,20 @@ pub struct Lengths(Vec<Duration>);
 
 /// Checks that a granted vote resets the timer.
 pub fn granted_vote(cluster: Cluster) -> Figures {
-    let what = (CauseId::TimerNotResetByVote, "after such a vote");
+    let what = (CauseId::TimerNotResetByVote, "after a server had granted a vote");
     compare_gaps(cluster, "granted votes", gaps_after_vote, Ordering::Less, what)
 }
 
 /// Checks that a refused request for a vote does not reset the timer.
 pub fn refused_candidates(cluster: Cluster) -> Figures {
-    let what = (CauseId::TimerResetByRefusal, "with refused votes in between");
+    let what = (CauseId::TimerResetByRefusal, "when a server kept refusing votes");
     compare_gaps(cluster, "refused votes", gaps_while_refusing, Ordering::Greater, what)
 }
 
 /// Checks that messages from a leader of an earlier term do not reset the timer.
 pub fn old_leader(cluster: Cluster) -> Figures {
-    let what = (CauseId::TimerResetByOldLeader, "with such heartbeats in between");
+    let what =
+        (CauseId::TimerResetByOldLeader, "when a server heard only a leader of an earlier term");
     let situation = "heartbeats of an earlier term";
     compare_gaps(cluster, situation, gaps_with_stale_heartbeats, Ordering::Greater, what)
 }
@@ -113,7 +114,7 @@ fn compare_gaps(
     cluster.network().set_long_delays(false);
     if !world::simulated() {
         cluster.check_one_leader();
-        note("election timers are measured under simulation only (MODE=sim)");
+        note_nothing_measured("election timers are measured under simulation only (MODE=sim)");
         return cluster.finish();
     }
     let timers = cluster.watch_election_timers();
@@ -124,28 +125,30 @@ fn compare_gaps(
     }
     let usual = Lengths::of(&gaps);
     step!("after a heartbeat the next candidacy comes after {usual}");
-    let mut lengths = Vec::new();
+    let mut gaps = Vec::new();
     for _ in 0..MAX_SITUATION_ROUNDS {
         if usual.0.len() < MIN_USUAL_GAPS
-            || lengths.len() >= MIN_SITUATION_GAPS
+            || gaps.len() >= MIN_SITUATION_GAPS
             || world::elapsed() > LAST_ROUND
         {
             break;
         }
         await_common_leader(&cluster, &timers);
-        lengths.extend(round(&cluster, &timers, &usual).into_iter().map(|gap| gap.length));
+        gaps.extend(round(&cluster, &timers, &usual));
         cluster.fix_links();
         cluster.servers().for_each(|server| cluster.connect(server));
     }
     // A server that ignores its leader stands for election at any time after a heartbeat. Then no
     // gap proves anything.
     check_needless_elections(&cluster, &timers);
-    let unusual = Lengths::new(lengths);
+    let unusual = Lengths::of(&gaps);
     step!("{situation}: the next candidacy comes after {unusual}");
     if unusual.0.len() < MIN_SITUATION_GAPS {
-        note(format!("{situation}: could not measure their effect on the election timer"));
+        note_nothing_measured(format!(
+            "{situation}: could not measure their effect on the election timer"
+        ));
     } else {
-        check_gap_lengths(&cluster, &unusual, &usual, failing_order, what);
+        check_gap_lengths(&cluster, &gaps, &usual, failing_order, what);
     }
     cluster.check_one_leader();
     cluster.finish()
@@ -153,7 +156,7 @@ fn compare_gaps(
 
 fn check_gap_lengths(
     cluster: &Cluster,
-    unusual: &Lengths,
+    gaps: &[Gap],
     usual: &Lengths,
     failing_order: Ordering,
     what: (CauseId, &str),
@@ -162,17 +165,20 @@ fn check_gap_lengths(
         Ordering::Less => ("less than", usual.shortest() * 3 / 4),
         _ => ("more than", usual.longest() * 11 / 10),
     };
-    let cases = unusual.0.iter().filter(|length| (**length).cmp(&limit) == failing_order).count();
+    let unusual = Lengths::of(gaps);
+    let failing = Vec::from_iter(gaps.iter().filter(|gap| gap.length.cmp(&limit) == failing_order));
+    let cases = failing.len();
     let (all, limit) = (unusual.0.len(), limit.as_secs_f64());
     cluster.ensure(2 * cases < all, || {
         let (id, when) = what;
         let text = format!(
-            "{when}, the next candidacy came after {unusual}; otherwise it came after {usual} \
+            "{when}, it stood for election after {unusual}; otherwise it did so after {usual} \
              (5.2; figure 2, rules for followers)\n  cases      {cases} of {all} took {than} \
              {limit:.3} s; {} ordinary waits were measured for comparison",
             usual.0.len()
         );
-        CheckFailure::new(id, text)
+        let example = failing.last().expect("half of the gaps fail");
+        CheckFailure::new(id, text).with_evidence(example.events.clone())
     });
 }
 

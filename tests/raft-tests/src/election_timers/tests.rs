@@ -36,12 +36,16 @@ fn gaps(events: impl IntoIterator<Item = EventKind>) -> Vec<Gap> {
         at += HEARTBEAT;
         see(&mut timers, at, what);
     }
-    timers.gaps_at(at + HEARTBEAT)
+    let without_events = |gap: Gap| {
+        assert_eq!(gap.events.len(), if gap.ended { 2 } else { 1 });
+        Gap { events: Vec::new(), ..gap }
+    };
+    timers.gaps_at(at + HEARTBEAT).into_iter().map(without_events).collect()
 }
 
 fn gap(since: Since, length: Duration) -> Gap {
     let (server, ended) = (ServerId(1), true);
-    Gap { server, since, length, ended, refused_votes: 0, stale_heartbeats: 0 }
+    Gap { server, since, length, ended, refused_votes: 0, stale_heartbeats: 0, events: Vec::new() }
 }
 
 #[test]

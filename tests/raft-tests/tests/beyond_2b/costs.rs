@@ -30,7 +30,9 @@ pub fn costs(cluster: Cluster) -> Figures {
     cluster.network().set_long_delays(false);
     agree_all(&cluster);
     if !world::simulated() {
-        note("elections, rounds and traffic are measured under simulation only (MODE=sim)");
+        harness::note_nothing_measured(
+            "elections, rounds and traffic are measured under simulation only (MODE=sim)",
+        );
         return cluster.finish();
     }
     idle_second(&cluster);

@@ -28,8 +28,9 @@ pub(super) fn add_to(diagnosis: &mut Diagnosis, cause: &Cause) {
 
 pub fn in_hint(language: Language) -> &'static str {
     language.choose(
-        "If your protocol differs from the paper's on purpose, give its messages no facts \
-         (docs/what-the-tests-promise.md#facts).",
-        "如果你的协议有意与论文不同，请不要给它的消息提供事实（docs/zh/what-the-tests-promise.md#事实）。",
+        "If your protocol differs from the paper's on purpose, give its messages no facts, and \
+         add RULES=optional (docs/what-the-tests-promise.md#facts).",
+        "如果你的协议有意与论文不同，请不要给它的消息提供事实，并加上 RULES=optional\
+         （docs/zh/what-the-tests-promise.md#事实）。",
     )
 }

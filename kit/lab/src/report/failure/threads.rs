@@ -71,11 +71,22 @@ pub fn add_suspects(diagnosis: &mut Diagnosis, run: &Run) {
         let heading = say!("these threads keep others waiting:", "这些线程让别的线程一直等待：");
         diagnosis.sections.push(waits(heading, &holders));
     }
+    // The limit is only the harm of a wait that has lasted until then.
+    let lasting = holders.iter().find(|row| row.is_long_wait).and_then(|row| waiting_line(row));
+    if let Some(function) =
+        lasting.filter(|_| cause.is(CauseId::TimeLimit)).map(SourceLine::name_of)
+    {
+        diagnosis.lead_with(say!(
+            "{function} waits with a lock held, and keeps other threads waiting",
+            "{function} 持有锁时等待，让别的线程一直等待"
+        ));
+    }
     // A test that cannot even end has met threads that never go on.
     let is_stuck =
         |row: &&ThreadRow| row.is_long_wait && !row.is_idle_applier && !row.servers.is_empty();
     let stuck = Vec::from_iter(rows(run).filter(is_stuck).take(MAX_STUCK_THREADS));
     if holders.is_empty() && cause.is(CauseId::TimeLimit) && !stuck.is_empty() {
+        stuck.iter().for_each(|row| quote_wait(diagnosis, row, Reason::Harm));
         let heading = say!("these threads have waited for long:", "这些线程已经等待了很久：");
         let mut section = waits(heading, &stuck);
         for (row, thread) in section.rows.iter_mut().zip(&stuck) {

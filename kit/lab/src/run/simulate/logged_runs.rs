@@ -287,7 +287,7 @@ pub fn is_slow_to_log(run: &Run) -> bool {
 }
 
 /// Whether the machine has ended a run. Another run of its seed may end differently.
-pub fn is_at_limit(run: &Run) -> bool {
+fn is_at_limit(run: &Run) -> bool {
     let cause = run.failure_cause();
     matches!(run.verdict, RunVerdict::Timeout | RunVerdict::Kit)
         || cause.is(CauseId::TimeLimit)

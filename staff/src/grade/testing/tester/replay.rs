@@ -35,6 +35,7 @@ impl Tester<'_> {
         if is_hunt && self.setup.rules.lone_servers == Some(false) {
             words.push("ALONE=off".into());
         }
+        words.extend(self.setup.rules.facts.word().map(|word| format!("RULES={word}")));
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         let mut variables = vec![("LAB_GRADING", "appeal".into())];
         variables.extend(self.setup.limits.variables.clone());

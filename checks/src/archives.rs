@@ -1,0 +1,47 @@
+//! Reads and writes archives of files.
+
+use checks::tree::{about, write_file};
+use flate2::Compression;
+use flate2::read::GzDecoder;
+use flate2::write::GzEncoder;
+use handout::tree::Tree;
+use staff::work_tree::remove;
+use std::fs::File;
+use std::io::{self, Read};
+use std::path::Path;
+
+/// Replaces a folder with the contents of a `.tar.gz`.
+pub fn unpack(archive: &Path, folder: &Path) -> Result<(), String> {
+    remove(folder)?;
+    let file = File::open(archive).map_err(about(archive))?;
+    tar::Archive::new(GzDecoder::new(file)).unpack(folder).map_err(about(archive))
+}
+
+/// Writes a `.tar.gz`.
+pub fn pack(files: &Tree, archive: &Path) -> Result<(), String> {
+    let compress = || {
+        let mut builder = tar::Builder::new(GzEncoder::new(Vec::new(), Compression::best()));
+        for (path, bytes) in files {
+            let mut header = tar::Header::new_gnu();
+            header.set_size(bytes.len() as u64);
+            header.set_mode(0o644);
+            builder.append_data(&mut header, path, bytes.as_slice())?;
+        }
+        builder.into_inner()?.finish()
+    };
+    write_file(archive, compress().map_err(about(archive))?)
+}
+
+/// Reads a `.tar`.
+pub fn files_of_archive(archive: impl Read) -> io::Result<Tree> {
+    let mut files = Tree::new();
+    for entry in tar::Archive::new(archive).entries()? {
+        let mut entry = entry?;
+        if entry.header().entry_type().is_file() {
+            let mut bytes = Vec::new();
+            entry.read_to_end(&mut bytes)?;
+            files.insert(entry.path()?.into_owned(), bytes);
+        }
+    }
+    Ok(files)
+}
