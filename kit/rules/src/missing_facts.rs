@@ -2,7 +2,7 @@
 //! every fact are not checked.
 //!
 //! The fact `Other` is for messages outside the paper, but could hide the paper's too. So a
-//! server's requests with `Other` count as having no fact in three cases, which the paper rules out:
+//! server's requests with `Other` count as having no fact in three cases:
 //!
 //! - It has sent them as a leader, and no request of the whole run has the fact AppendEntries. A
 //!   pre-vote cannot cause that: a server that has led sends one only an election timeout after its
