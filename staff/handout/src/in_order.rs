@@ -7,7 +7,7 @@ use super::tree::Tree;
 use course::{Part, edition};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 /// Cargo takes packages by name too, and this one precedes the students' crates.
 pub const PACKAGE: &str = "in-order";
@@ -20,17 +20,15 @@ pub fn add_package(tree: &mut Tree) -> Result<(), String> {
     for part in parts_in_order() {
         let Part { package, .. } = part;
         let binary = edition().binary_in_handout(part);
-        let source = source_of(tree, package, &binary)?;
-        if sources.contains(&source) {
-            continue;
-        }
+        let manifest = tree.get(&Path::new("tests").join(package).join("Cargo.toml"));
+        let source = source_of(tree, package, &binary).filter(|it| !sources.contains(it));
+        let Some((manifest, source)) = manifest.zip(source) else { continue };
         let number = sources.len() + 1;
         programs +=
             &format!("\n[[test]]\nname = \"{number:02}_{binary}\"\npath = \"../{source}\"\n");
         sources.push(source);
         let own = format!("{package} = {{ path = \"../{package}\" }}");
         dependencies.borrow_mut().insert(package.clone(), own);
-        let manifest = &tree[&Path::new("tests").join(package).join("Cargo.toml")];
         edit(&String::from_utf8_lossy(manifest), |entry| {
             if let ["dependencies", name] = entry.path {
                 dependencies.borrow_mut().insert(name.to_string(), entry.source.to_owned());
@@ -61,11 +59,9 @@ fn parts_in_order() -> Vec<&'static Part> {
 }
 
 /// Returns the main file of a test program, from the folder `tests`.
-fn source_of(tree: &Tree, package: &str, binary: &str) -> Result<String, String> {
+fn source_of(tree: &Tree, package: &str, binary: &str) -> Option<String> {
     let files = [".rs", "/main.rs"].map(|end| format!("{package}/tests/{binary}{end}"));
-    let found =
-        files.into_iter().find(|file| tree.contains_key(&PathBuf::from("tests").join(file)));
-    found.ok_or_else(|| format!("tests/{package} lacks the test program {binary}"))
+    files.into_iter().find(|file| tree.contains_key(&Path::new("tests").join(file)))
 }
 
 #[test]
@@ -75,5 +71,10 @@ fn each_part_precedes_its_tests_beyond_the_course_and_the_later_parts() {
     let place = |program| programs.iter().position(|it| *it == program).expect(program);
     let order = ["part_2a", "beyond_2a", "part_2b", "part_3r", "part_3a", "part_4b", "part_5a"];
     assert!(order.map(place).is_sorted(), "{programs:?}");
+    let through = crate::through::Through::nothing(&course::Course::load());
+    let handout = super::tree::tree(&crate::files::root(), &through);
+    let handout = handout.expect("the handout can be made");
+    let manifest = String::from_utf8_lossy(&handout[&Path::new(FOLDER).join("Cargo.toml")]);
+    assert!(programs.iter().all(|program| manifest.contains(&format!("_{program}\""))));
     assert!(course::student_crates().iter().all(|name| PACKAGE < *name));
 }

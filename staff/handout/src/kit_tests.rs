@@ -249,7 +249,10 @@ fn c() {
         let course = Course::load();
         let handout = tree(root(), &Through::nothing(&course)).expect("the handout can be made");
         let mut tests = 0;
-        let is_of_kit = |path: &Path| !path.starts_with("docs") && !in_student_crate(path);
+        let is_of_kit = |path: &Path| {
+            let others = ["docs", crate::in_order::FOLDER];
+            !others.iter().any(|it| path.starts_with(it)) && !in_student_crate(path)
+        };
         for (path, text) in handout.iter().filter(|(path, _)| is_of_kit(path)) {
             let text = String::from_utf8_lossy(text);
             tests += text.lines().filter(|line| line.trim() == "#[test]").count();

@@ -81,7 +81,7 @@ fn an_older_tree_gets_the_optional_part_open_and_outside_plain_cargo_test() {
         assert_eq!(first_difference(bench.files(), fresh), None);
         let manifest = text(&bench, "Cargo.toml");
         let default = manifest.lines().find(|line| line.starts_with("default-members"));
-        assert!(default.is_some_and(|line| line.contains("raft-tests") && !line.contains("mr")));
+        assert!(default.is_some_and(|line| line.contains("in-order") && !line.contains("mr")));
     }
 }
 

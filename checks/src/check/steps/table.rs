@@ -104,7 +104,7 @@ pub const STEPS: &[Step] = described! {
     /// A failure can be replayed, shrunk and saved as a regression test, in both editions.
     gate("keep", Copied, 140, failure_path::follow_in_clone),
     /// Scenarios and records that earlier releases saved still replay.
-    gate("stored-runs", Copied, 80, compatibility::replay_stored_runs),
+    gate("stored-runs", Copied, 120, compatibility::replay_stored_runs),
     /// The kit compiles with Rust 1.88, from rustup or from the folder that RUST_OLDEST names.
     gate("oldest-rust", Oldest, 230, platforms::test_with_oldest_rust),
     /// A fresh guided or bare handout causes no warning, with Rust 1.88 and with yours. Cargo's

@@ -198,7 +198,8 @@ fn lines_that_name_what_is_left_out_go_and_no_others() {
              [workspace.dependencies]\n# Why.\nstory.path=\"kit/trace-text\"\nlog = \"1\"\n\
              [profile.dev.package]\nstaff = { debug = false }\n",
             "[workspace]\ndefault-members = [\"raft\", \"rsm\", \"kvraft\", \"shardctrler\", \
-             \"shardkv\", \"kit/lab\"]\nmembers = [\n    \"raft\",\n    \"rsm\",\n]\n\
+             \"shardkv\", \"tests/in-order\", \"kit/lab\"]\n\
+             members = [\n    \"tests/in-order\",\n    \"raft\",\n    \"rsm\",\n]\n\
              [workspace.dependencies]\n# Why.\nlog = \"1\"\n[profile.dev.package]\n",
         ),
         (
