@@ -6,7 +6,8 @@
 //!
 //! - It has sent them as a leader, and no request of the whole run has the fact AppendEntries. A
 //!   pre-vote cannot cause that: a server that has led sends one only an election timeout after its
-//!   term has ended, and must have sent a heartbeat before.
+//!   term has ended, and must have sent a heartbeat before. A single member needs no heartbeats, so
+//!   this does not apply once the group may have had only one.
 //! - It sends the group's first AppendEntries after them, but no server has sent a RequestVote.
 //!   Only a single member leads without one, so this does not apply once the members may have
 //!   changed.
@@ -32,6 +33,7 @@ pub(crate) struct MissingFacts {
     /// Until then: the servers that have said that they lead, and their RPCs with the fact `Other`.
     leaders: Vec<usize>,
     others_of_leaders: Vec<Cow<'static, str>>,
+    may_have_one_member: bool,
     /// Until then: the RPCs with that fact from each server, and whether a leader may have arisen
     /// without them.
     others: BTreeMap<usize, Vec<Cow<'static, str>>>,
@@ -74,7 +76,10 @@ impl MissingFacts {
             {
                 self.leaders.push(server.server);
             }
-            EventKind::AskedMembers { .. } => self.may_have_leader = true,
+            EventKind::AskedMembers { members, .. } => {
+                self.may_have_leader = true;
+                self.may_have_one_member |= members.len() == 1;
+            }
             EventKind::Sent { call } => match (call.sender().map(|it| it.server), &call.fact) {
                 (_, Some(Fact::RequestVote { .. })) => self.may_have_leader = true,
                 (Some(sender), Some(Fact::AppendEntries { .. })) => {
@@ -142,7 +147,8 @@ impl MissingFacts {
 
     /// `has_append_entries` says whether any group of the run has seen that fact.
     pub(crate) fn values(&self, has_append_entries: bool) -> impl Iterator<Item = MissingFact> {
-        let hidden = self.others_of_leaders.iter().filter(move |_| !has_append_entries);
+        let lacks_heartbeats = !has_append_entries && !self.may_have_one_member;
+        let hidden = self.others_of_leaders.iter().filter(move |_| lacks_heartbeats);
         let requests =
             self.requests.iter().chain(hidden).map(|rpc| MissingFact::Request(rpc.to_string()));
         requests.chain(self.replies.iter().map(|rpc| MissingFact::Reply(rpc.to_string())))
