@@ -37,13 +37,15 @@ impl MutableTypes {
         let mut types = MutableTypes::default();
         // For each definition: its name, and the names that it contains.
         let mut definitions = Vec::new();
-        let mut open = Vec::from_iter(files);
-        while let Some(stream) = open.pop() {
+        let mut open = Vec::from_iter(files.into_iter().map(|file| (file, false)));
+        while let Some((stream, is_in_import)) = open.pop() {
             let tokens = Vec::from_iter(stream);
+            let mut is_import = is_in_import;
             for (place, token) in tokens.iter().enumerate() {
+                is_import = is_word(token, &["use"]) || is_import && !is_punctuation(token, ';');
                 if let TokenTree::Group(group) = token {
-                    open.push(group.stream());
-                } else if let Some((name, contents)) = definition(&tokens[place..]) {
+                    open.push((group.stream(), is_import));
+                } else if let Some((name, contents)) = definition(&tokens[place..], is_import) {
                     types.own.extend(is_word(token, &["struct", "enum"]).then(|| name.clone()));
                     definitions.push((name, names_in(&contents)));
                 }
@@ -84,7 +86,8 @@ impl MutableTypes {
 }
 
 /// If these tokens begin by defining a name, returns it and the tokens that it stands for.
-fn definition(tokens: &[TokenTree]) -> Option<(String, Vec<TokenTree>)> {
+/// Outside an import, `as` is a cast.
+fn definition(tokens: &[TokenTree], is_import: bool) -> Option<(String, Vec<TokenTree>)> {
     match tokens {
         [keyword, name, rest @ ..] if is_word(keyword, &["struct", "enum", "type"]) => {
             let is_end = |it: &TokenTree| is_punctuation(it, ';') || is_group(it, Delimiter::Brace);
@@ -98,28 +101,33 @@ fn definition(tokens: &[TokenTree]) -> Option<(String, Vec<TokenTree>)> {
             };
             Some((name.to_string(), contents))
         }
-        [original, keyword, name, ..] if is_word(keyword, &["as"]) => {
+        [original, keyword, name, ..] if is_import && is_word(keyword, &["as"]) => {
             Some((name.to_string(), vec![original.clone()]))
         }
         _ => None,
     }
 }
 
-/// Returns the names that a value of a type contains. A function does not contain its parameters.
+/// Returns the names that a value of a type contains. A function contains neither its parameters
+/// nor its result, so the search goes on only after the next comma outside `<` and `>`.
 fn names_in(type_tokens: &[TokenTree]) -> Vec<String> {
     let mut names = Vec::new();
     let mut open = vec![type_tokens.to_vec()];
     while let Some(tokens) = open.pop() {
-        let mut is_after_function = false;
+        let mut depth_in_function: Option<usize> = None;
         for token in tokens {
-            match &token {
-                TokenTree::Ident(name) => names.push(name.to_string()),
-                TokenTree::Group(group) if !is_after_function => {
-                    open.push(Vec::from_iter(group.stream()));
-                }
+            match (&token, depth_in_function) {
+                (_, None) if is_word(&token, &["fn", "Fn"]) => depth_in_function = Some(0),
+                (TokenTree::Ident(name), None) => names.push(name.to_string()),
+                (TokenTree::Group(group), None) => open.push(Vec::from_iter(group.stream())),
+                (TokenTree::Punct(sign), Some(depth)) => match sign.as_char() {
+                    ',' if depth == 0 => depth_in_function = None,
+                    '<' => depth_in_function = Some(depth + 1),
+                    '>' => depth_in_function = Some(depth.saturating_sub(1)),
+                    _ => {}
+                },
                 _ => {}
             }
-            is_after_function = is_word(&token, &["fn", "Fn"]);
         }
     }
     names

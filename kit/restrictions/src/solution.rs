@@ -18,8 +18,7 @@ pub fn check(root: &Path) -> Vec<Finding> {
     findings.extend(changed_originals(root));
     let libraries = student_crates().iter().map(|&name| (name, library(root, name, Scope::Graded)));
     let libraries = Vec::from_iter(libraries);
-    let sources = libraries.iter().flat_map(|(_, sources)| sources.values());
-    let mutable = MutableTypes::of(sources.flat_map(|source| source.tokens.clone()));
+    let mutable = mutable_types_in(libraries.iter().flat_map(|(_, sources)| sources.values()));
     let scan = |(name, sources)| (name, scan_library(sources, &mutable, &mut findings));
     let crates: Vec<_> = libraries.into_iter().map(scan).collect();
     let files = || crates.iter().flat_map(|(_, files)| files);
@@ -38,6 +37,10 @@ pub fn check(root: &Path) -> Vec<Finding> {
     findings
 }
 
+fn mutable_types_in<'s>(sources: impl Iterator<Item = &'s Source>) -> MutableTypes {
+    MutableTypes::of(sources.flat_map(|source| source.tokens.clone()))
+}
+
 fn at(file: &Path, line: usize, problem: Problem) -> Finding {
     Finding { file: file.to_owned(), line: Some(line), problem }
 }
@@ -48,14 +51,16 @@ fn scan_library(
     mutable: &MutableTypes,
     findings: &mut Vec<Finding>,
 ) -> BTreeMap<PathBuf, Scanned> {
+    // Another crate may have an immutable type of the same name. Grading, too, looks at each crate.
+    let of_library = mutable_types_in(sources.values());
     let mut files = BTreeMap::new();
     for (file, source) in sources {
         if matches!(source.tokens, Err(Unreadable::Script)) {
             findings.push(at(&file, 1, Problem::Script));
         }
         let Ok(tokens) = source.tokens else { continue };
-        findings
-            .extend(statics(tokens, mutable).iter().map(|line| at(&file, *line, Problem::Static)));
+        let lines = &statics(tokens.clone(), mutable) | &statics(tokens, &of_library);
+        findings.extend(lines.iter().map(|line| at(&file, *line, Problem::Static)));
         for (line, path) in source.other_files {
             findings.push(at(&file, line, Problem::Includes(path)));
         }

@@ -45,6 +45,15 @@ fn the_solution_of_this_tree_has_no_findings() {
 }
 
 #[test]
+fn a_type_of_the_same_name_in_another_crate_hides_no_static() {
+    let tree = Tree::with(&[
+        ("raft/src/lib.rs", "struct Config(AtomicBool); static CONFIG: Config = B;"),
+        ("shardctrler/src/lib.rs", "struct Config(u8); static FIRST: Config = Config(0);"),
+    ]);
+    assert_eq!(findings(&tree.0), ["raft/src/lib.rs:1 Static"]);
+}
+
+#[test]
 fn forbidden_code_is_found_at_its_line() {
     for (text, expected) in [
         (
