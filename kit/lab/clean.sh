@@ -12,9 +12,9 @@ profiles=$(sed -n 's/^\[profile\.\([A-Za-z0-9_-]*\)\].*/\1/p' Cargo.toml 2>/dev/
 	grep -vx -e dev -e test -e bench)
 
 # What Cargo, the runner and the checks write into a target directory, besides Cargo's profiles.
-written='.future-incompat-report.json .rustc_info.json .rustdoc_fingerprint.json api.txt book
-	check.json checks cluster-bench course doc flycheck* json-rustdoc mdbook oldest originals
-	package packages pictures planted planted.rs reached.json refuse.c refuse.so releases
+written='.future-incompat-report.json .rustc_info.json .rustdoc_fingerprint.json book
+	check.json checks cluster-bench course doc flycheck* json-rustdoc mdbook next-release oldest
+	originals package packages pictures planted planted.rs reached.json refuse.c refuse.so releases
 	stand-ins systems tmp valgrind'
 
 # `make grade` accepts almost any folder as OUT. Only the grades of the kit's own check can go.

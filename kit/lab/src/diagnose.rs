@@ -176,7 +176,8 @@ impl Inquiry<'_> {
         let crates = part.student_crates().into_iter().rev();
         let mut crates = crates.take_while(|_| interrupt.signal().is_none());
         let artifacts = &self.built.artifacts;
-        crates.find_map(|name| test_steps(name, part, &interrupt, artifacts).any_failed().cloned())
+        crates
+            .find_map(|it| test_steps(it, part, &interrupt, artifacts).ok()?.any_failed().cloned())
     }
 
     /// Simulates the seed that fails like a run on real threads again, and keeps it with its log.

@@ -26,7 +26,7 @@ pub struct Look {
     /// How many scenarios have passed, and how many runs of tests beyond the course.
     pub scenarios: usize,
     pub runs_beyond: usize,
-    /// At most one run per test.
+    /// At most one run for each test and each kind of doubt.
     pub without_result: Vec<UnclearRun>,
     pub finding: Option<Finding>,
 }

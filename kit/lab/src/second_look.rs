@@ -3,7 +3,8 @@
 //!
 //! The look blames no solution that `lab finish` accepts, because it runs only tests and seeds that
 //! a finish runs too. It also sets aside each failure that a correct solution can cause
-//! ([`Doubt`](crate::look::Doubt)). Its size is counted in work, so a busy machine only delays it.
+//! ([`Doubt`](crate::look::Doubt)). Its size depends only on the build that exists, and is counted
+//! in work, so a busy machine never cuts it short.
 
 mod search;
 mod stages;
@@ -80,8 +81,10 @@ impl<'c> DueLook<'c> {
         let part = self.part;
         let is_optimized = Profile::of(graded, tests) == Profile::Optimized
             || graded.optimized.unwrap_or_else(|| is_optimized_build_ready(part));
+        // The build of the step tests may have failed only because the compiler was killed.
+        let is_final = |look: &Look| look.has_passed() && !look.steps.are_not_built;
         let is_long = match Look::read(part).filter(|earlier| earlier.inputs == self.inputs) {
-            Some(earlier) if earlier.has_passed() && (earlier.is_long || !is_optimized) => {
+            Some(earlier) if is_final(&earlier) && (earlier.is_long || !is_optimized) => {
                 return self.check_inputs().map(|()| (earlier, None));
             }
             // A finding is tested again, so that its commands work. That of a long look must be

@@ -71,7 +71,7 @@ impl Search<'_> {
         look.is_of_reference = is_unedited_reference(part);
         if !look.is_of_reference {
             let artifacts = cargo.open_artifacts()?;
-            look.steps = test_steps(part.student_crate(), part, interrupt, &artifacts);
+            look.steps = test_steps(part.student_crate(), part, interrupt, &artifacts)?;
         }
         // A failed run shows the harm of a failed step, so the simulations run in any case.
         for arguments in stages::of(course, part, common, look.is_long) {
@@ -190,15 +190,22 @@ fn judge(runner: &Runner, selected: &SelectedTest, run: &Run) -> Result<Judgemen
     if run.verdict == RunVerdict::Pass {
         return Ok(Judgement::PassesAlone);
     }
+    if run.verdict == RunVerdict::Undecided {
+        return Ok(Judgement::Unclear(Doubt::Undecided));
+    }
     if !is_certain(&run) {
         return Ok(Judgement::Unclear(Doubt::TooSlow));
     }
     // A correct solution fails such a check with two given seeds once in a million times.
-    let cause = run.failure_cause().id;
-    if CauseId::from_id(&cause).is_some_and(CauseId::is_statistical) {
+    let is_statistical =
+        |run: &Run| CauseId::from_id(&run.failure_cause().id).is_some_and(CauseId::is_statistical);
+    if is_statistical(&run) {
         let next = simulate(run.seed + 1, request)?;
-        if !next.verdict.is_failure() || next.failure_cause().id != cause {
+        if !is_certain(&next) {
             return Ok(Judgement::Unclear(Doubt::Chance));
+        }
+        if !is_statistical(&next) {
+            return Ok(Judgement::Bug(Box::new(next)));
         }
     }
     // This setting changes only the scenarios that have a single server.
@@ -241,7 +248,7 @@ fn count_passes(results: &Results, look: &mut Look) {
 
 fn add_doubt(look: &mut Look, selected: &SelectedTest, seed: u64, why: Doubt) {
     let test = selected.test.name.clone();
-    if look.without_result.iter().all(|known| known.test != test) {
+    if look.without_result.iter().all(|known| known.test != test || known.why != why) {
         let again = command_to_simulate(selected, seed);
         look.without_result.push(UnclearRun { test, seed, why, again });
     }

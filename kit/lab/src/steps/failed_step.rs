@@ -1,6 +1,7 @@
 //! Finds the earliest step whose unit test fails, for commands that have run graded tests.
 
 use super::{test_prefix, with_tasks};
+use crate::exit::{CommandError, Exit};
 use crate::run::artifacts::Artifacts;
 use crate::run::interrupt::Interrupt;
 use crate::run::unit_tests::{FailedStep, UnitFailure, UnitTests};
@@ -31,16 +32,19 @@ pub fn test_steps(
     last: &Part,
     interrupt: &Interrupt,
     artifacts: &Artifacts,
-) -> TestedSteps {
+) -> Result<TestedSteps, CommandError> {
     let mut tested = TestedSteps::default();
     let earlier = parts_of(&edition().course).take_while(|part| part.name != last.name);
     let mut parts: Vec<&Part> = earlier.chain([last]).collect();
     parts.retain(|part| part.student_crate() == package && !part.steps().is_empty());
     if parts.is_empty() {
-        return tested;
+        return Ok(tested);
     }
-    let Ok(tests) = UnitTests::build_silently(package, interrupt, artifacts) else {
-        return TestedSteps { are_not_built: true, ..tested };
+    let tests = match UnitTests::build_silently(package, interrupt, artifacts) {
+        Err(error) if error.exit == Exit::NotBuilt => {
+            return Ok(TestedSteps { are_not_built: true, ..tested });
+        }
+        built => built?,
     };
     let open = open(root());
     for part in parts {
@@ -58,7 +62,7 @@ pub fn test_steps(
             Some(earliest) => earliest.later = Some(Box::new(step)),
         }
     }
-    tested
+    Ok(tested)
 }
 
 impl TestedSteps {

@@ -3,7 +3,7 @@
 //! in one of its gaps.
 //!
 //! A gap begins at an unlock, an atomic operation, a send, a notification, the thread's start, or
-//! when another thread wakes it with a message, an unpark or its end. The gap ends at the next
+//! the end of a receive, a park or a join, even one that did not wait. The gap ends at the next
 //! lock, atomic operation, send, notification, save or wait on a condvar.
 
 use std::collections::BTreeMap;
