@@ -170,7 +170,8 @@ impl TreeCheck<'_> {
             return Err(Problem::Found(format!("cargo test does not print {line:?}:\n{said}")));
         }
         // Cargo stops at the first program that fails, so that must not belong to a later part.
-        if !must_pass && !self.work_tree.cargo(&["test"])?.1.contains(&line) {
+        // With more parts filled in, their tests would take minutes.
+        if self.tree.filled().len() <= 2 && !self.work_tree.cargo(&["test"])?.1.contains(&line) {
             return Err(Problem::Found(format!("plain cargo test does not reach {name}")));
         }
         Ok(())

@@ -11,6 +11,8 @@ pub struct TestedPart {
     pub has_passed: bool,
     /// The second look in the command's JSON, or `Null` if a graded test has failed.
     look: Value,
+    /// What the runner remembers of that look, including how many runs it has made.
+    pub stored_look: String,
     pub output: String,
     /// The standard output alone, without the lines of the compiler and of make.
     pub reports: String,
@@ -26,7 +28,8 @@ impl TestedPart {
         settings: &[&str],
     ) -> Result<TestedPart, Problem> {
         // An earlier look at the same code must not count.
-        let _ = fs::remove_file(edition.look_in(&work_tree.build, part));
+        let stored_look = edition.look_in(&work_tree.build, part);
+        let _ = fs::remove_file(&stored_look);
         let build = if TestedPart::is_optimized(part) { "OPTIMIZED=1" } else { "OPTIMIZED=0" };
         let arguments = [&["test", "MODE=sim", "SEEDS=1", "FIRST=1", build], settings].concat();
         let (results, output) =
@@ -43,7 +46,12 @@ impl TestedPart {
         }
         let json = read_text(&work_tree.results_file())?;
         let json: Value = serde_json::from_str(&json).map_err(|error| error.to_string())?;
-        Ok(TestedPart { has_passed, look: json["second_look"][0].clone(), output, reports })
+        let look = json["second_look"][0].clone();
+        if has_passed && look.is_null() {
+            return Err(Problem::Found(format!("the command takes no second look:\n{output}")));
+        }
+        let stored_look = fs::read_to_string(stored_look).unwrap_or_default();
+        Ok(TestedPart { has_passed, look, stored_look, output, reports })
     }
 
     /// Whether the part's graded tests use the optimized build on real threads.

@@ -38,7 +38,7 @@ pub fn check(check: &CheckRun) -> Result<(), Problem> {
     require(idle.has_passed, PASSES, &idle.output)?;
     for disturbance in Disturbance::ALL {
         check_graded_tests(&tree, part, disturbance)?;
-        check_second_look(&tree, edition, part, disturbance)?;
+        check_second_look(&tree, edition, part, disturbance, &idle)?;
     }
     Ok(())
 }
@@ -85,12 +85,15 @@ fn check_second_look(
     edition: &Edition,
     part: &Part,
     disturbance: Disturbance,
+    idle: &TestedPart,
 ) -> Result<(), Problem> {
     let work_tree = &tree.work_tree;
     let run = || TestedPart::run(work_tree, edition, part, &["LC_ALL=C"]);
     let loaded = disturbance.during(&work_tree.build, run)??;
     println!("{disturbance:?}: {loaded}");
-    require(loaded.has_passed, PASSES, &loaded.output)
+    require(loaded.has_passed, PASSES, &loaded.output)?;
+    let looks = format!("idle: {}\nloaded: {}", idle.stored_look, loaded.stored_look);
+    require(loaded.stored_look == idle.stored_look, "the load does not change the look", &looks)
 }
 
 /// A group of this solution never confirms a shard, so each run stalls at its first move.

@@ -4,7 +4,7 @@
 //! It plays the policy's simulations, and leaves out its one run on real threads.
 
 use super::run::{ZooRunner, run};
-use super::verdicts::{changed_parts, graded_part, held_out_bugs};
+use super::verdicts::{changed_parts, graded_part, held_out_bugs, variations_and_bugs};
 use crate::cli::Arguments;
 use crate::problem::Problem;
 use course::Part;
@@ -21,9 +21,7 @@ const DISTANCE_OF_SETS: u64 = 1_000_000_007;
 const SETS: u32 = 5;
 
 pub fn grades(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
-    let is_variation = |name: &String| runner.zoo.find(Kind::Correct, name).is_some();
-    let (variations, bugs): (Vec<_>, Vec<_>) =
-        arguments.names.iter().cloned().partition(is_variation);
+    let (variations, bugs) = variations_and_bugs(runner, &arguments.names);
     let mut done = Vec::new();
     if arguments.names.is_empty() || !bugs.is_empty() {
         done.push(measure_bugs(runner, &bugs)?);

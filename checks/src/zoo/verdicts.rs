@@ -18,9 +18,7 @@ const FOR_BUGS: [&str; 1] = ["REPORTS=0"];
 const FOR_VARIATIONS: [&str; 2] = ["REPORTS=0", "SEEDS=5"];
 
 pub fn verdicts(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
-    let is_variation = |name: &String| runner.zoo.find(Kind::Correct, name).is_some();
-    let (variations, bugs): (Vec<_>, Vec<_>) =
-        arguments.names.iter().cloned().partition(is_variation);
+    let (variations, bugs) = variations_and_bugs(runner, &arguments.names);
     let mut done = Vec::new();
     if arguments.names.is_empty() || !bugs.is_empty() {
         done.push(measure_bugs(runner, &bugs)?);
@@ -29,6 +27,13 @@ pub fn verdicts(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Pro
         done.push(check_variations(runner, &variations)?);
     }
     Ok(done.join(", "))
+}
+
+pub(super) fn variations_and_bugs(
+    runner: &ZooRunner,
+    names: &[String],
+) -> (Vec<String>, Vec<String>) {
+    names.iter().cloned().partition(|name| runner.zoo.find(Kind::Correct, name).is_some())
 }
 
 /// The kit was tuned on the bugs with even numbers, so they run only if they are named.

@@ -61,10 +61,13 @@ pub fn follow_manual(check: &CheckRun) -> Result<(), Problem> {
 fn upgraded(archive: &Path) -> Result<Tree, Problem> {
     let workspace = empty_folder("tmp/last-release")?;
     unpack(archive, &workspace)?;
+    let version = format!("version = {:?}", env!("CARGO_PKG_VERSION"));
+    if read_text(&workspace.join("Cargo.toml"))?.contains(&version) {
+        return Err(Problem::Found(format!("this tree still has the last release's {version}")));
+    }
     let mut make = Command::new("make");
     Make::clear(make.current_dir(root()).arg("upgrade"));
     make.arg(format!("DIR={}", workspace.display()));
-    // A changed seed needs a new version, so this tree must not have the release's.
     expect(&mut make, true, &format!("is now at version {RELEASE}"))?;
     trees::files_of(&workspace)
 }

@@ -8,9 +8,9 @@ pub struct MarkedLine<'s> {
     pub number: usize,
 }
 
-/// Whether the headline of a failure or of advice begins with `race:`.
+/// Whether the headline of a failure begins with `race:`.
 pub fn claims_race(screen: &str) -> bool {
-    let is_headline = |row: &&str| has_label(row, "error") || has_label(row, "warning");
+    let is_headline = |row: &&str| has_label(row, "error");
     let mut headlines = screen.lines().filter(is_headline).filter_map(|row| row.split_once(": "));
     headlines.any(|(_, headline)| headline.starts_with("race:"))
 }
