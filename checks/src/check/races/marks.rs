@@ -37,7 +37,7 @@ pub fn marked_lines(screen: &str) -> Vec<MarkedLine<'_>> {
 #[test]
 fn only_underlined_lines_are_marked() {
     let screen = "\
-warning: race: `b` ran between two lines of `a`
+error: race: `b` ran between two lines of `a`
   --> a.rs:9:1
    |
  8 | let is_due = run(|state| state.is_due());
