@@ -25,7 +25,8 @@ const MAX_CAUSES: usize = 8;
 #[derive(Serialize)]
 pub struct PageRun {
     test: String,
-    seed: u64,
+    /// JavaScript would round a long number.
+    seed: String,
     servers: Vec<String>,
     /// The groups, if there are several: the name and the number of servers of each.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -104,7 +105,7 @@ impl PageRun {
         let column = |of: &dyn Fn(&Row<'_>) -> u64| deltas(rows.iter().map(of));
         PageRun {
             test: header.test.clone(),
-            seed: header.seed,
+            seed: header.seed.to_string(),
             servers: (0..header.servers).map(|server| header.server_name(server)).collect(),
             groups: header.groups.iter().map(|it| (it.name.clone(), it.servers)).collect(),
             simulated: header.simulated,
