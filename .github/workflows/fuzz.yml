@@ -1,4 +1,5 @@
 # Every night, a minute of random input for each fuzz target (fuzz/README.md).
+# The schedule counts only in a repository whose variable NIGHTLY is `true`.
 name: fuzz
 
 on:
@@ -12,6 +13,7 @@ permissions:
 jobs:
   fuzz:
     name: ${{ matrix.target }}
+    if: github.event_name != 'schedule' || vars.NIGHTLY == 'true'
     runs-on: ubuntu-latest
     timeout-minutes: 30
     strategy:

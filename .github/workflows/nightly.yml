@@ -1,4 +1,5 @@
 # Every night, `make check-all` runs whole, and the sweep goes on where it stopped.
+# The schedule counts only in a repository whose variable NIGHTLY is `true`.
 name: nightly
 
 on:
@@ -16,6 +17,7 @@ env:
 jobs:
   # The builds of both parts together exceed the 14 GB that a runner is sure to have.
   check-all:
+    if: github.event_name != 'schedule' || vars.NIGHTLY == 'true'
     runs-on: ubuntu-latest
     timeout-minutes: 120
     strategy:
@@ -45,6 +47,7 @@ jobs:
           path: target/checks
 
   sweep:
+    if: github.event_name != 'schedule' || vars.NIGHTLY == 'true'
     runs-on: ubuntu-latest
     timeout-minutes: 360
     steps:
