@@ -49,7 +49,8 @@ pub fn print_failures(
     let heading = Failure::new(selected, &run).heading(console.colors, screen.width);
     console.print(&heading);
     let also = failures::tests_like_first(&results.tests);
-    let Report { mut diagnosis, .. } = Inquiry { session, built, selected }.report(&mut run, &also);
+    let inquiry = Inquiry { session, built, selected };
+    let (Report { mut diagnosis, .. }, _) = inquiry.report(&mut run, &also);
     if let Some(text) = failures::note_on_others(&results.tests) {
         diagnosis.remark(Label::Note, text);
     }
@@ -63,8 +64,8 @@ pub fn print_failures(
 
 impl Inquiry<'_> {
     /// Examines a run that has just failed. From now on, commands show the run that the report
-    /// describes by default.
-    fn report(&self, run: &mut Run, also: &[&str]) -> Report {
+    /// describes by default. If that is a simulated run which fails in the same way, it is returned.
+    pub fn report(&self, run: &mut Run, also: &[&str]) -> (Report, Option<Run>) {
         let Inquiry { session, built, selected } = *self;
         let runner = session.runner(built);
         // The first failure may have stopped the similar run that was getting a log.
@@ -91,13 +92,15 @@ impl Inquiry<'_> {
         };
         let own = describe(run);
         if own.diagnosis.has_suspect() && !run.race.as_ref().is_some_and(RaceSearch::is_cause) {
-            return own;
+            return (own, None);
         }
-        let Some(similar) = similar.and_then(|similar| self.keep(similar, run)) else { return own };
+        let Some(similar) = similar.and_then(|similar| self.keep(similar, run)) else {
+            return (own, None);
+        };
         let mut simulated = describe(&similar);
         if !simulated.diagnosis.has_suspect() {
             let _ = run.files.as_ref().map(|kept| built.artifacts.point_latest_at(kept));
-            return own;
+            return (own, None);
         }
         let seed = similar.seed;
         let text = say!(
@@ -105,7 +108,7 @@ impl Inquiry<'_> {
             "这里显示的是模拟的种子 {seed}，它以同样的方式失败"
         );
         simulated.diagnosis.remarks.insert(0, vec![(Label::Note, text)]);
-        simulated
+        (simulated, Some(similar))
     }
 
     /// Adds its race to a run. Returns the earliest step whose test fails too and, for a run on

@@ -1,6 +1,7 @@
 //! The reports that the grader passes on to a student. They go into the results instead of onto the
 //! screen, and are made after the last verdict.
 
+use crate::diagnose::Inquiry;
 use crate::report::failure::Failure;
 use crate::report::failures;
 use crate::run::results::{Results, TestResults};
@@ -10,8 +11,8 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::slice;
 use std::time::{Duration, Instant};
 
-/// A submission may fail every test. After this time, the remaining reports do without the events.
-const TIME_FOR_EVENTS: Duration = Duration::from_secs(60);
+/// A submission may fail every test. After this time, the remaining ones are not examined.
+const TIME_TO_EXAMINE: Duration = Duration::from_secs(60);
 
 /// Returns the report of each test that has failed, and the position of the run that it describes.
 pub fn reports(
@@ -19,7 +20,7 @@ pub fn reports(
     built: &BuildOutput,
     results: &Results,
 ) -> Vec<Option<(String, usize)>> {
-    let deadline = Instant::now() + TIME_FOR_EVENTS;
+    let deadline = Instant::now() + TIME_TO_EXAMINE;
     let report = |test: &TestResults| {
         let selected = test.selected();
         let failed = failures::first(slice::from_ref(test)).filter(|run| needs_report(run))?;
@@ -27,9 +28,10 @@ pub fn reports(
         let mut run = failed.clone();
         if Instant::now() > deadline || session.interrupt.signal().is_some() {
             run.files = None;
-        } else if run.simulated.is_none() {
-            // Without the replay, the report has the last events.
-            let _ = session.runner(built).complete_files(selected, &run);
+        } else if let (_, Some(similar)) =
+            (Inquiry { session, built, selected }).report(&mut run, &[])
+        {
+            run = similar;
         }
         Some((Failure::new(selected, &run).report_for_grade(), position))
     };
