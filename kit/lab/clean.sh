@@ -1,7 +1,7 @@
 #!/bin/sh
 # `make clean`: deletes the builds and logs that the kit can make again, and names what it keeps.
 # It is a script, because it must work when the kit does not build. Unlike `cargo clean`, it keeps
-# grades, progress, the data of a cluster, the counts of stress runs, and every unknown file.
+# progress, the counts of stress runs, any grades, and every unknown file.
 
 # As in make, CARGO may contain arguments: cargo +1.90.
 cargo=${CARGO:-cargo}
@@ -64,7 +64,7 @@ if [ -z "$target" ]; then
 	echo "NOTICE: cargo cannot read this workspace, so the target directory is taken to be $target" >&2
 fi
 
-# The book and the clusters are in `target`, wherever Cargo builds.
+# The book and the cluster of `make chaos` are in `target`, wherever Cargo builds.
 tree=$(pwd -P)
 cleaned=:
 for folder in target "$target" "$(path_in build_directory)" "$target"/editions/*/target; do

@@ -177,10 +177,16 @@ impl Edition {
         self.folder.join(path)
     }
 
-    /// The folder for this edition's logs, progress and grades, in Cargo's target directory.
+    /// The folder for this edition's logs and progress, in Cargo's target directory.
     /// Scripts rely on this path.
     pub fn results_in(&self, target: &Path) -> PathBuf {
         if self.is_main() { target.to_owned() } else { target.join(&self.folder).join("target") }
+    }
+
+    /// The name of a folder for results that no command can make again, such as `grades`. It lies
+    /// beside the target directory, which Cargo may delete.
+    pub fn lasting_folder(&self, name: &str) -> PathBuf {
+        if self.is_main() { name.into() } else { format!("{name}-{}", self.name()).into() }
     }
 
     /// The file in which the runner remembers the second look at a part.

@@ -31,7 +31,8 @@ pub fn cluster(course: &Course, arguments: &[OsString]) -> Result<Exit, CommandE
     }
     let mut cluster = Program::build("raftlab", "raftlab-cluster")?;
     // The user's options come last, and replace these.
-    let data = edition().results_in(Path::new("target")).join("cluster");
+    let data = edition().lasting_folder("cluster-data");
+    labos::files::rescue_folder(&edition().results_in(Path::new("target")).join("cluster"), &data)?;
     cluster.command.args(["--service", service.student_crate(), "--data"]).arg(data);
     let error = labos::process::replace_with(cluster.command.args(arguments));
     Err(cluster.cannot_start(&error))

@@ -98,3 +98,16 @@ fn a_file_that_another_program_holds_is_waited_for_or_left() {
     drop(held);
     move_file(&at("run/log"), &at("log")).expect("the file is free");
 }
+
+#[test]
+fn a_folder_is_rescued_with_its_hidden_files_but_never_joined_with_another() {
+    let folder = Folder::new("rescue");
+    let [old, new] = ["target/grades", "grades"].map(|name| folder.0.join(name));
+    folder.write("target/grades/.seeds", "");
+    for _ in 0..2 {
+        rescue_folder(&old, &new).expect("writable");
+        assert!(new.join(".seeds").exists() && !old.exists());
+    }
+    folder.write("target/grades/other", "");
+    assert!(rescue_folder(&old, &new).is_err() && old.join("other").exists());
+}

@@ -3,6 +3,7 @@
 
 #![forbid(unsafe_code)]
 
+use labos::files::rescue_folder;
 use labos::signal::{SIGHUP, SIGINT, SIGTERM};
 use labrt::rand::entropy;
 use labrt::time::Duration;
@@ -23,6 +24,8 @@ use std::fs;
 use std::io::{self, IsTerminal};
 use std::path::{Path, PathBuf};
 use std::process::exit;
+
+const DEFAULT_DATA: &str = "cluster-data";
 
 const COMMAND_LINE: CommandLine<Arguments> = CommandLine {
     program: env!("CARGO_BIN_NAME"),
@@ -84,7 +87,7 @@ fn main() {
 }
 
 fn parse_arguments() -> Result<Arguments, String> {
-    let data = PathBuf::from("target/cluster");
+    let data = PathBuf::from(DEFAULT_DATA);
     let arguments = COMMAND_LINE.parse(Arguments { servers: 3, data, ..Arguments::default() });
     match arguments.servers {
         1..=9 if arguments.spare <= 9 - arguments.servers => Ok(arguments),
@@ -96,6 +99,9 @@ fn parse_arguments() -> Result<Arguments, String> {
 /// Runs the program. Returns `false` if the clients observed a violation or another problem.
 fn run(arguments: &Arguments) -> Result<bool, String> {
     let Arguments { data, servers, spare, .. } = arguments;
+    if data == Path::new(DEFAULT_DATA) {
+        rescue_folder("target/cluster".as_ref(), data).map_err(|error| error.to_string())?;
+    }
     let service = arguments.service.unwrap_or(service::ALL[0]);
     if arguments.service.is_some() {
         refuse_other_service(data, service)?;
