@@ -3,7 +3,7 @@
 //! known.
 
 use course::student_crates;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 /// The names at the top of the workspace, besides the students' crates.
 const TOP_LEVEL_NAMES: [&str; 17] = [
@@ -67,12 +67,4 @@ pub fn is_known(path: &Path, is_folder: bool) -> bool {
         [name, rest @ ..] => student_crates().contains(name) && in_package(rest, &["rs"]),
         [] => false,
     }
-}
-
-/// Returns the notice that names these unknown files and folders, if there are any.
-pub fn unknown_files_notice(unknown: &[PathBuf]) -> Option<String> {
-    let names: Vec<String> = unknown.iter().map(|path| path.display().to_string()).collect();
-    let advice = "If students need one of them, add it to staff/handout/src/allow_list.rs.";
-    let notice = format!("NOTICE: unknown files were left out: {}. {advice}", names.join(", "));
-    (!names.is_empty()).then_some(notice)
 }

@@ -9,7 +9,7 @@ use course::{Course, Part};
 use std::path::Path;
 
 /// The folder with the bare crates.
-const CRATES: &str = "staff/bare";
+pub const CRATES: &str = "staff/bare";
 
 pub const TABLE: &str = "tests/course.toml";
 

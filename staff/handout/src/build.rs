@@ -1,6 +1,6 @@
 //! Writes a handout into a hidden directory, and moves it to its destination when it is complete.
 
-use super::tree::{Tree, notice_of_unknown};
+use super::tree::{Tree, notices_of_left_out};
 use crate::capture;
 use crate::files::{about, read_text, root, write_file};
 use course::{cargo, student_crates};
@@ -37,11 +37,9 @@ fn is_left_over(entry: &fs::DirEntry) -> bool {
 }
 
 /// Writes the tree into a hidden directory, lets rustfmt and Cargo finish it, and moves it to
-/// `directory`. Also names the unknown files of the workspace, which no tree has.
+/// `directory`. Also names the files of the workspace that no tree has.
 pub fn build(directory: &Path, tree: &Tree, git: bool) -> Result<(), String> {
-    if let Some(notice) = notice_of_unknown(&root())? {
-        eprintln!("{notice}");
-    }
+    notices_of_left_out(&root())?.iter().for_each(|notice| eprintln!("{notice}"));
     let name = directory.file_name().expect("a directory without a name was refused");
     let hidden = format!(".{}{UNFINISHED}{}", name.to_string_lossy(), process::id());
     // An existing directory stays, because it may be a mount point, or a shell may be in it.

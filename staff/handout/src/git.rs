@@ -1,13 +1,44 @@
-//! Puts a new tree under Git, and adds later releases to it.
+//! Asks Git which files of the clone it tracks, puts a new tree under Git, and adds later releases
+//! to it.
 
 use crate::build::{output, run};
 use course::Solutions;
+use std::collections::BTreeSet;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use upgrade::Record;
 
 const FIRST_SUBJECT: &str = "The labs, as handed out";
+
+/// Divides files of a folder into those that Git tracks, and the others. If it tracks nothing there,
+/// the folder is not part of a clone, and all files count as tracked.
+pub fn tracked_and_not(folder: &Path, files: Vec<PathBuf>) -> (Vec<PathBuf>, Vec<PathBuf>) {
+    let tracked = tracked_in(folder).unwrap_or_default();
+    // Git lists a submodule or a link to a folder, but not the files in it.
+    let is_tracked = |file: &PathBuf| file.ancestors().any(|path| tracked.contains(path));
+    files.into_iter().partition(|file| tracked.is_empty() || is_tracked(file))
+}
+
+/// Refuses a clone in which Git cannot tell the staff's own files from the kit's.
+pub fn check_clone(clone: &Path) -> Result<(), String> {
+    match tracked_in(clone) {
+        Err(why) if clone.join(".git").exists() => {
+            Err(format!("a handout contains only tracked files, but Git cannot list them: {why}"))
+        }
+        _ => Ok(()),
+    }
+}
+
+fn tracked_in(folder: &Path) -> Result<BTreeSet<PathBuf>, String> {
+    Ok(answer(folder, &["ls-files", "-z"])?.split_terminator('\0').map(PathBuf::from).collect())
+}
+
+fn answer(folder: &Path, arguments: &[&str]) -> Result<String, String> {
+    let said = output(git().args(arguments).current_dir(folder))?;
+    let text = |bytes| String::from_utf8_lossy(bytes).trim_end().to_owned();
+    if said.status.success() { Ok(text(&said.stdout)) } else { Err(text(&said.stderr)) }
+}
 
 /// Makes the first commit. If that is not possible or not wanted, returns a notice that says why.
 pub fn start(tree: &Path) -> Option<String> {
@@ -33,8 +64,7 @@ pub fn start(tree: &Path) -> Option<String> {
 }
 
 fn succeeds(tree: &Path, arguments: &[&str]) -> bool {
-    let said = output(Command::new("git").args(arguments).current_dir(tree));
-    said.is_ok_and(|said| said.status.success())
+    answer(tree, arguments).is_ok()
 }
 
 fn first_commit(tree: &Path) -> Result<(), String> {
@@ -64,12 +94,7 @@ pub fn is_handed_out(tree: &Path) -> bool {
 
 /// Returns the changed and the untracked files, one per line.
 pub fn uncommitted(tree: &Path) -> Result<String, String> {
-    let status = ["status", "--porcelain", "--untracked-files=normal"];
-    let said = output(git().args(status).current_dir(tree))?;
-    match said.status.success() {
-        true => Ok(String::from_utf8_lossy(&said.stdout).trim_end().to_owned()),
-        false => Err(String::from_utf8_lossy(&said.stderr).trim_end().to_owned()),
-    }
+    answer(tree, &["status", "--porcelain", "--untracked-files=normal"])
 }
 
 /// Commits all changes. The user's own list of ignored files must not hide a file of the kit.

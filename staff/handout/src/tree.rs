@@ -1,6 +1,6 @@
 //! Chooses the files of a handout, and turns each into the file that the student receives.
 //!
-//! The files on the allow list are handed out, except the files for staff, the kit's own
+//! The tracked files on the allow list are handed out, except the files for staff, the kit's own
 //! tests, and the pages about the reference. In the students' crates, marks say which code
 //! belongs to a part that is still open. The lines that name left-out
 //! files (`mod` lines, members of the workspace, links in the summary) are removed as well. They
@@ -8,7 +8,7 @@
 
 use super::marks::{MarkedSource, first_mark, first_mark_in_non_rust};
 use super::through::{Style, Through};
-use super::{allow_list, asides, bare, editions, guide, kit_tests, manifests, table};
+use super::{allow_list, asides, bare, editions, git, guide, kit_tests, manifests, table};
 use crate::files::{about, files_below};
 use course::student_crates;
 use std::cell::RefCell;
@@ -75,7 +75,9 @@ pub type Tree = BTreeMap<PathBuf, Vec<u8>>;
 fn is_left_out(path: &Path) -> bool {
     let name = path.file_name().unwrap_or_default();
     let is_hidden = name.to_string_lossy().starts_with('.');
+    let is_of_results = |start| path.to_string_lossy().starts_with(start);
     LEFT_OUT.iter().any(|left_out| path.starts_with(left_out))
+        || ["cluster-data", "grades"].into_iter().any(is_of_results)
         || kit_tests::is_test_program(path)
         || (is_hidden && !HANDED_OUT_DOTFILES.iter().any(|name| path == Path::new(name)))
         || (path.parent() == Some(Path::new(".vscode")) && name != "tasks.json")
@@ -163,7 +165,11 @@ pub(crate) fn strip_open_solutions(
 
 /// Reads those students' crates in a folder that this edition has.
 pub fn read_crates(folder: &Path) -> Result<Tree, String> {
-    read_without_crlf(folder, files_below(folder, Path::is_dir, |path| !in_student_crate(path))?)
+    read_tracked(folder, list_crates(folder)?)
+}
+
+fn list_crates(folder: &Path) -> Result<Vec<PathBuf>, String> {
+    files_below(folder, Path::is_dir, |path| !in_student_crate(path))
 }
 
 /// Returns a tree in which these crates replace its own. The whole `src` of a crate is replaced,
@@ -192,14 +198,15 @@ fn refuse_marks_elsewhere(tree: &Tree) -> Result<(), String> {
 
 /// Returns the files of a workspace that may be handed out.
 pub fn files(workspace: &Path) -> Result<Tree, String> {
-    let mut files = read_without_crlf(workspace, list_known_and_unknown(workspace)?.0)?;
+    let mut files = read_tracked(workspace, list_known_and_unknown(workspace)?.0)?;
     files.entry(Vendor::CONFIGURATION.into()).and_modify(Vendor::remove_from);
     Ok(files)
 }
 
-/// A handout is the same, however Git or an editor has ended the lines of the clone.
-fn read_without_crlf(folder: &Path, paths: Vec<PathBuf>) -> Result<Tree, String> {
-    let mut files = read(folder, paths)?;
+/// Reads those of the files that Git tracks. A handout is the same, however Git or an editor has
+/// ended the lines of the clone.
+fn read_tracked(folder: &Path, paths: Vec<PathBuf>) -> Result<Tree, String> {
+    let mut files = read(folder, git::tracked_and_not(folder, paths).0)?;
     for bytes in files.values_mut().filter(|bytes| bytes.contains(&b'\r')) {
         if let Ok(text) = str::from_utf8(bytes) {
             *bytes = text.replace("\r\n", "\n").into_bytes();
@@ -208,9 +215,29 @@ fn read_without_crlf(folder: &Path, paths: Vec<PathBuf>) -> Result<Tree, String>
     Ok(files)
 }
 
-/// Returns a notice that names the unknown files and folders of a workspace, if it has any.
-pub fn notice_of_unknown(workspace: &Path) -> Result<Option<String>, String> {
-    Ok(allow_list::unknown_files_notice(&list_known_and_unknown(workspace)?.1))
+/// Returns the notices that name the files of a workspace which no handout gets: the unknown ones,
+/// and those that Git does not track.
+pub fn notices_of_left_out(workspace: &Path) -> Result<Vec<String>, String> {
+    let (mut known, unknown) = list_known_and_unknown(workspace)?;
+    let of_edition = course::edition().own("");
+    for folder in [Path::new(bare::CRATES), &of_edition.join(editions::PROVIDED)] {
+        let crates = list_crates(&workspace.join(folder)).unwrap_or_default();
+        known.extend(crates.iter().map(|file| folder.join(file)));
+    }
+    let (pages, _) = list_known_and_unknown(&workspace.join(&of_edition))?;
+    known.extend(pages.iter().filter(|it| it.starts_with("docs")).map(|it| of_edition.join(it)));
+    let untracked = BTreeSet::from_iter(git::tracked_and_not(workspace, known).1);
+    let notice = |what, files: Vec<PathBuf>, advice| {
+        let names = Vec::from_iter(files.iter().map(|file| file.display().to_string())).join(", ");
+        let advice = format!("If students need one of them, {advice}");
+        (!files.is_empty())
+            .then(|| format!("NOTICE: {what} files were left out: {names}. {advice}."))
+    };
+    let notices = [
+        notice("unknown", unknown, "add it to staff/handout/src/allow_list.rs"),
+        notice("untracked", Vec::from_iter(untracked), "add it to Git (docs/setup.md#commit-your-work)"),
+    ];
+    Ok(notices.into_iter().flatten().collect())
 }
 
 /// Returns the files that may be handed out, and the unknown files and folders.

@@ -5,7 +5,7 @@
 use crate::files::{about, root, write_file};
 use crate::problem::Problem;
 use crate::through::{self, Through};
-use crate::tree::{Tree, in_student_crate};
+use crate::tree::{Tree, in_student_crate, notices_of_left_out};
 use crate::{Order, build, git};
 use course::{Course, GIVEN_PARTS_FILE, MAKE};
 use std::fs;
@@ -29,6 +29,7 @@ pub(crate) fn add_release(course: &Course, order: &Order) -> Result<String, Prob
              run the command again:\n{uncommitted}"
         )));
     }
+    notices_of_left_out(&root())?.iter().for_each(|notice| eprintln!("{notice}"));
     let release = |old: &OldTree| {
         if old.has_solutions() {
             return Err(Error::Refused(format!(

@@ -81,14 +81,13 @@ fn what_is_for_the_reference_or_a_leftover_is_not_in_it() {
 fn the_staffs_own_files_are_left_out_and_named() {
     let workspace = workspace(MARKED);
     let clean = handout(&workspace);
-    assert_eq!(notice_of_unknown(&workspace.at("")), Ok(None));
+    assert_eq!(notices_of_left_out(&workspace.at("")), Ok(Vec::new()));
     let files = [
         (".cargo/credentials.toml", ""),
         ("class", "/alice/raft/src/lib.rs"),
         ("docs/grade.toml", ""),
         ("docs/grades", "/alice/grade.md"),
         ("grade.toml", ""),
-        ("grades", "/grades.csv"),
         ("kit/class/alice", "/raft/src/lib.rs"),
         ("kit/lab/grade.toml", ""),
         ("kit/lab/src/grades.csv", ""),
@@ -100,9 +99,30 @@ fn the_staffs_own_files_are_left_out_and_named() {
     ];
     files.iter().for_each(|(name, rest)| workspace.write(format!("{name}{rest}"), "secret"));
     assert_eq!(handout(&workspace), clean);
-    let notice = notice_of_unknown(&workspace.at("")).expect("readable").expect("a notice");
+    let notice = notices_of_left_out(&workspace.at("")).expect("readable").concat();
     let names = files.map(|(name, _)| name).join(", ");
     assert!(notice.contains(&format!("left out: {names}. ")), "{notice}");
+}
+
+#[test]
+fn a_clone_hands_out_only_tracked_files_and_names_the_others() {
+    let workspace = workspace(MARKED);
+    let git = |words: &[&str]| {
+        let git = std::process::Command::new("git");
+        crate::build::run(&workspace.at(""), git, words.iter().copied()).expect("Git works")
+    };
+    git(&["init", "--quiet"]);
+    git(&["add", "--all", "--force"]);
+    let clean = handout(&workspace);
+    let private = ["docs/notes.md", "tests/raft-tests/tests/hidden_2a.rs"];
+    private.iter().chain(&["grades/ann/grade.md"]).for_each(|it| workspace.write(it, "// secret"));
+    workspace.write(".git/info/exclude", private[0]);
+    assert_eq!(handout(&workspace), clean);
+    let notices = notices_of_left_out(&workspace.at("")).expect("readable").concat();
+    let expected = format!("NOTICE: untracked files were left out: {}. ", private.join(", "));
+    assert!(notices.starts_with(&expected), "{notices}");
+    git(&["add", private[1]]);
+    assert!(handout(&workspace).is_ok_and(|tree| tree.contains_key(Path::new(private[1]))));
 }
 
 #[test]
