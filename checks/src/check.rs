@@ -11,6 +11,7 @@ mod editions;
 mod experiments;
 mod failure_path;
 mod first_session;
+mod gradescope;
 mod grading;
 mod hunts;
 mod layouts;

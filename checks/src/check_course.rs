@@ -82,11 +82,6 @@ pub fn tree_names(course: &Course) -> Result<Vec<String>, Problem> {
     Ok(trees.iter().map(|tree| short_name(tree).to_owned()).collect())
 }
 
-/// Whether `THROUGH` can have this value.
-pub fn names_a_tree(course: &Course, name: &str) -> bool {
-    !matches!(trees_to_check(course, Some(name), false), Err(Problem::Usage(_)))
-}
-
 /// Returns the tree that `THROUGH` and `BARE` name. Without them, returns all trees, the bare and
 /// the guided handout first.
 fn trees_to_check(

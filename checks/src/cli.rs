@@ -1,7 +1,6 @@
 //! Turns a [`Call`] of `checks` into its arguments.
 
 use crate::check::steps::{GATE, NIGHTLY, STEPS};
-use crate::check_course::names_a_tree;
 use course::{Call, Course, Environment, settings};
 use staff::zoo::patch::{Kind, Zoo};
 use std::ffi::OsString;
@@ -226,9 +225,7 @@ fn ignore_those_of_others(call: &mut Call, course: &Course) {
         // The command itself reports a zoo that cannot be read.
         word.starts_with(char::is_numeric) || zoo().is_none_or(has_it)
     };
-    let is_tree = |name: String| names_a_tree(course, &name);
     call.ignore_unless(settings::STEPS, "steps of the checks", &|words| words.iter().any(is_step));
-    call.ignore_unless(settings::THROUGH, "a part", &is_tree);
     for setting in [settings::COURSE, settings::HISTORIES, settings::PATCHES] {
         call.ignore_unless(setting, "a folder", &|path| path.is_dir());
     }

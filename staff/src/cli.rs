@@ -2,11 +2,11 @@
 
 use crate::grade::appeal;
 use crate::grade::limits::LIMIT_VARIABLES;
+use crate::isolation::Sandbox;
 use crate::{exercise, grade};
 use course::commands::{self, Program};
 use course::{Call, Environment, settings};
 use handout::Order;
-use handout::through::Through;
 use std::ffi::OsString;
 use std::path::PathBuf;
 
@@ -51,10 +51,10 @@ fn program_of(words: &[OsString]) -> Option<Program> {
     commands::Command::named(name.to_str()?).map(|command| command.program)
 }
 
-fn command_of(mut call: Call) -> Result<Command, String> {
+fn command_of(call: Call) -> Result<Command, String> {
     match call.command.name {
         "help" => Ok(Command::Help),
-        "handout" => handout_order(&mut call).map(Command::Handout),
+        "handout" => handout_order(&call).map(Command::Handout),
         "exercise" => exercise_arguments(&call).map(Command::Exercise),
         "grade" => grade_arguments(&call).map(Command::Grade),
         "appeal" => appeal_arguments(&call).map(Command::Appeal),
@@ -62,9 +62,7 @@ fn command_of(mut call: Call) -> Result<Command, String> {
     }
 }
 
-fn handout_order(call: &mut Call) -> Result<Order, String> {
-    let course = &course::edition().course;
-    call.ignore_unless(settings::THROUGH, "a part", &|name| Through::part(course, &name).is_ok());
+fn handout_order(call: &Call) -> Result<Order, String> {
     Ok(Order {
         directory: directory(call)?.ok_or("no directory given: make handout DIR=../my-raft")?,
         through: call.get(settings::THROUGH),
@@ -104,18 +102,21 @@ fn grade_arguments(call: &Call) -> Result<grade::Arguments, String> {
         student: call.get(settings::STUDENT),
         is_forced: call.is_on(settings::REGRADE),
         through: call.get(settings::HANDED_OUT),
+        overwrites: call.is_on(settings::OVERWRITE),
+        sandbox: sandbox(call)?,
+        share: call.get(settings::SHARE_OF_CLASS),
     };
     if arguments.column.is_some() && arguments.roster.is_none() {
         return Err("COLUMN names a column of the roster: set ROSTER too".into());
     }
-    if arguments.paths.is_empty() && (arguments.out.is_none() || arguments.is_forced) {
+    if arguments.paths.is_empty() && (arguments.is_forced || arguments.share.is_some()) {
         return Err("no submission given: make grade DIRS=\"../alice ../bob\" PARTS=2".into());
     }
     match (&arguments.parts[..], &arguments.rules) {
         ([], None) => Err("no parts given: set PARTS=\"2A 2B\" or RULES=grade.toml".into()),
-        ([_, ..], Some(_)) if !arguments.is_recommended() => {
+        ([_, ..], Some(_)) if arguments.named_policy().is_none() => {
             Err("PARTS and RULES are both set: remove PARTS, because a file of rules names the \
-                 parts, or set RULES=recommended"
+                 parts, or set RULES to recommended or mit"
                 .into())
         }
         _ => Ok(arguments),
@@ -130,7 +131,12 @@ fn appeal_arguments(call: &Call) -> Result<appeal::Arguments, String> {
         out: call.get(settings::OUT),
         test: call.get(settings::APPEALED_TEST),
         seed: call.get(settings::APPEALED_SEED),
+        sandbox: sandbox(call)?,
     })
+}
+
+fn sandbox(call: &Call) -> Result<Sandbox, String> {
+    call.get(settings::SANDBOX).map_or(Ok(Sandbox::Required), |word| word.parse())
 }
 
 /// Of the variables for a test's process, grading obeys only its limits.

@@ -23,15 +23,25 @@ pub struct FolderLock {
 impl FolderLock {
     /// Creates the folder, and locks it. If another command is using it, says so and waits.
     pub fn acquire(folder: &Path) -> Result<FolderLock, String> {
+        FolderLock::with_access(folder, Access::Exclusive)
+    }
+
+    pub fn with_access(folder: &Path, access: Access) -> Result<FolderLock, String> {
         fs::create_dir_all(folder).map_err(about(folder))?;
         let path = folder.canonicalize().map_err(about(folder))?.join(LOCK_FILE);
         let held = || HELD.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(file) = held().get(&path).and_then(Weak::upgrade) {
             return Ok(FolderLock { _file: file });
         }
-        let file = File::options().create(true).append(true).open(&path).map_err(about(&path))?;
+        // NFS grants a shared lock only on a file that is open for reading.
+        let file = File::options()
+            .create(true)
+            .read(true)
+            .append(true)
+            .open(&path)
+            .map_err(about(&path))?;
         let cannot_lock = |error| format!("cannot lock {}: {error}", path.display());
-        let is_ours = || try_lock(&file, Access::Exclusive).map_err(cannot_lock);
+        let is_ours = || try_lock(&file, access).map_err(cannot_lock);
         if !is_ours()? {
             eprintln!("Waiting for another command, which is using {}.", folder.display());
             while !is_ours()? {

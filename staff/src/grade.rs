@@ -1,6 +1,6 @@
 //! `staff grade PATH...`: grades submissions. The command puts the sources of each submission into
-//! a clean handout and runs the tests there, in a sandbox if possible. The course's table or a file
-//! of rules decides how many points the results are worth. If a submission hangs or does not
+//! a clean handout and runs the tests there, in a sandbox. A policy decides which tests run, and
+//! how many points the results are worth. If a submission hangs or does not
 //! compile, its grade says so, and the next one is graded. If the kit or the machine is at fault,
 //! the submission has no points, which differs from 0 points.
 //!
@@ -9,6 +9,7 @@
 pub mod appeal;
 mod copies;
 mod names;
+mod out_folder;
 mod policy;
 mod results;
 mod rules;
@@ -24,14 +25,14 @@ pub use copies::public_code;
 pub use rules::recommended;
 pub(crate) use testing::limits;
 
-use crate::folder_lock::FolderLock;
-use crate::work_tree::target_directory;
+use crate::isolation::{Confinement, Sandbox};
 use copies::comparison;
-use course::Course;
-use handout::files::normalize;
+use course::{Course, RunShare};
 use handout::problem::Problem;
 use handout::through::Through;
 use limits::TestLimits;
+use out_folder::Claim;
+use policy::Policy;
 use results::corrections::Corrections;
 use results::exports::{Exports, Settings};
 use results::falls::Baseline;
@@ -43,23 +44,24 @@ use rules::GradingRules;
 use sanitize::escape_control_characters;
 use std::env;
 use std::num::NonZeroUsize;
-use std::path::{self, Path, PathBuf};
+use std::path::{Path, PathBuf};
+use students::naming::{KnownNames, refuse_nameless};
 use students::roster::Roster;
-use students::rows::{self, Assigned, RowFinder};
+use students::rows::{self, Assigned, Row, RowFinder};
 use testing::grader::{Graded, Grader};
 use testing::profile;
 use testing::restricted_handout::{kit_hash, restricted_handout};
 use testing::tester::Setup;
-use uploads::class;
+use uploads::class::{self, Class};
 
 #[derive(Debug, Default)]
 pub struct Arguments {
     /// A folder or an archive for each submission, or a single one that contains them all.
     /// Without any, the command only applies the corrections and writes the tables.
     pub paths: Vec<PathBuf>,
-    /// The parts or labs to grade by the course's own rules, or by the recommended ones.
+    /// The parts or labs to grade, unless a file of rules names them.
     pub parts: Vec<String>,
-    /// The file with other rules, or the name of the recommended ones.
+    /// The name of a policy, or a file of rules.
     pub rules: Option<PathBuf>,
     /// The folder for the grades.
     pub out: Option<PathBuf>,
@@ -74,23 +76,36 @@ pub struct Arguments {
     pub is_forced: bool,
     /// The last part whose solution the handout contained.
     pub through: Option<String>,
+    /// Whether the gradebook replaces grades that did not come from this folder.
+    pub overwrites: bool,
+    pub sandbox: Sandbox,
+    /// The share of the uploads that this job grades.
+    pub share: Option<RunShare>,
 }
 
 impl Arguments {
     /// Without `PARTS`, the same word names a file.
-    pub fn is_recommended(&self) -> bool {
-        !self.parts.is_empty() && self.rules.as_deref() == Some(recommended::NAME.as_ref())
+    pub fn named_policy(&self) -> Option<Policy> {
+        Policy::named(self.rules.as_deref()?).filter(|_| !self.parts.is_empty())
     }
 
+    /// [`policy::settle`] completes the rules, once the saved grades are known.
     fn rules(&self, course: &Course) -> Result<GradingRules, String> {
-        match &self.rules {
-            _ if self.is_recommended() => GradingRules::recommended(self.parts.clone(), course),
-            Some(file) if file.as_os_str() == recommended::NAME && !file.exists() => {
-                Err(String::from("the recommended policy needs the parts too, such as PARTS=2A"))
+        match self.rules.as_deref().filter(|_| self.parts.is_empty()) {
+            Some(file) if Policy::named(file).is_some() && !file.exists() => {
+                Err(format!("RULES={} needs the parts too, such as PARTS=2A", file.display()))
             }
             Some(file) => GradingRules::read(file, course),
-            None => GradingRules::course_default(self.parts.clone()).validated(course),
+            None => GradingRules::mit(self.parts.clone()).validated(course),
         }
+    }
+
+    fn read_class(&self, roster: Option<&Roster>, out: &Path) -> Result<Class, String> {
+        class::read(&self.paths, &|folder, entry| {
+            let named = self.student.clone().map(|name| Row { name, student: None });
+            let rows = saved_grades::load_all(out).iter().map(Row::of).chain(named).collect();
+            KnownNames { roster, rows }.is_class_of_one(folder, entry)
+        })
     }
 
     fn through(&self, course: &Course) -> Result<Through, String> {
@@ -122,14 +137,11 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
     let gradebook =
         roster.as_ref().map(|it| Gradebook::new(it, &parts, arguments.column.as_deref()));
     let gradebook = gradebook.transpose().map_err(Problem::Usage)?;
-    let is_export_of_one = |folder: &str, entry: &str| {
-        roster.as_ref().is_some_and(|roster| roster.is_export_of_one(folder, entry))
-    };
-    let class = class::read(&arguments.paths, &is_export_of_one).map_err(Problem::Usage)?;
+    let out = out_folder::find(arguments.out.as_deref()).map_err(Problem::Usage)?;
+    let class = arguments.read_class(roster.as_ref(), &out).map_err(Problem::Usage)?;
 
-    let out = output_folder(arguments.out.as_deref());
-    let of_folder = check_output_folder(&out, &target_directory()).map_err(Problem::Usage)?;
-    let _lock = FolderLock::acquire(&out)?;
+    out_folder::check(&out).map_err(Problem::Usage)?;
+    let mut claim = Claim::new(&out, arguments.share.is_some())?;
     saved_grades::check_edition(&out).map_err(Problem::Usage)?;
     let exports = Exports::load(&out);
     let has_uploads = !arguments.paths.is_empty();
@@ -141,14 +153,16 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
     let corrections = Corrections::read(&out, course, &assigned.all_rows(&saved));
     let corrections = corrections.map_err(Problem::Usage)?;
     select(&mut assigned, arguments, &saved).map_err(Problem::Usage)?;
-    let Assigned { works, listed, mut notices } = assigned;
+    let Assigned { mut works, listed, mut notices } = assigned;
     notices.extend(rules.replaced_points_notice(course));
     notices.extend(of_columns.into_iter().flatten());
     notices.iter().chain(&limits.notices).for_each(print_notice);
-    if !works.is_empty() {
-        policy::prepare(&mut rules, course, arguments, &saved, &out).map_err(Problem::Usage)?;
-    }
+    policy::settle(&mut rules, course, arguments, (&saved, &works), &out)
+        .map_err(Problem::Usage)?;
+    let confinement =
+        has_uploads.then(|| Confinement::find(&arguments.sandbox, &out)).transpose()?;
     let baseline = Baseline::begin(&out, &saved)?;
+    claim.end_turn();
 
     let handout = restricted_handout(course)?;
     let setup = Setup {
@@ -158,10 +172,16 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
         handout: &handout,
         kit_hash: &kit_hash(&handout),
         profile: profile::choose(course, &rules, &limits),
+        confinement: confinement.unwrap_or(Confinement::Bubblewrap),
     };
     let jobs = arguments.jobs.map_or(1, NonZeroUsize::get);
-    let graded =
-        Grader::new(setup, &out, &corrections, arguments.is_forced).grade_all(&works, jobs);
+    let grader = Grader::new(setup, &out, &corrections, arguments.is_forced, arguments.share);
+    if let Some(share) = arguments.share {
+        works.sort_by(|one, other| one.handed_in.name.cmp(&other.handed_in.name));
+        let own = works.into_iter().skip(share.number as usize - 1).step_by(share.of as usize);
+        return end_job(share, &grader.grade_all(&Vec::from_iter(own), jobs));
+    }
+    let graded = grader.grade_all(&works, jobs);
 
     let tables = Tables {
         course,
@@ -172,6 +192,7 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
         gradebook,
         listed: &listed,
         settings: arguments.settings_of_gradebook(),
+        overwrites: arguments.overwrites,
         baseline: &baseline,
     };
     let outcome = finish(&tables, &saved, graded);
@@ -179,7 +200,6 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
         Ok(notices) => notices.iter().for_each(print_notice),
         Err(why) => print_notice(format!("the search for copies of our solutions failed: {why}")),
     }
-    of_folder.iter().for_each(print_notice);
     outcome
 }
 
@@ -195,9 +215,17 @@ fn notice_of_busy_machine(graded: &[Graded]) -> Option<String> {
     })
 }
 
-fn output_folder(given: Option<&Path>) -> PathBuf {
-    let default = || course::edition().results_in(&target_directory()).join("grades");
-    given.map_or_else(default, Path::to_owned)
+/// A job leaves the files of the whole class to the command that merges the results.
+fn end_job(share: RunShare, graded: &[Graded]) -> Result<String, Problem> {
+    notice_of_busy_machine(graded).iter().for_each(print_notice);
+    let copies = Vec::from_iter(graded.iter().flat_map(|student| student.copies.clone()));
+    own_files::notice_of_copies(&copies).iter().for_each(print_notice);
+    let done = graded.iter().filter(|student| student.is_done).count();
+    let count = format!("job {share} has graded {done} of its {} submissions", graded.len());
+    if done < graded.len() {
+        return Err(format!("{count}: remove the causes above, and repeat this command").into());
+    }
+    Ok(format!("{count}. After the last job, repeat this command without SHARD."))
 }
 
 /// Keeps only the submission of the student whom the command names, if it names one.
@@ -205,11 +233,14 @@ fn select(assigned: &mut Assigned, arguments: &Arguments, saved: &[Grade]) -> Re
     if assigned.works.is_empty() && saved.is_empty() {
         return Err(String::from("no submission given, and OUT has no grades: set DIRS"));
     }
-    let Some(student) = &arguments.student else { return Ok(()) };
+    let Some(student) = &arguments.student else { return refuse_nameless(&assigned.works) };
     let rows = assigned.all_rows(saved);
     let name = &RowFinder::new(&rows).find(student)?.name;
     assigned.works.retain(|work| work.rows.iter().any(|row| row.name == *name));
-    if assigned.works.is_empty() { Err(format!("DIRS has no upload of {name}")) } else { Ok(()) }
+    if assigned.works.is_empty() {
+        return Err(format!("DIRS has no upload of {name}"));
+    }
+    refuse_nameless(&assigned.works)
 }
 
 fn print_notice(notice: impl AsRef<str>) {
@@ -220,19 +251,6 @@ fn print_notice(notice: impl AsRef<str>) {
 fn notice_of_list(what: &str, items: impl IntoIterator<Item = String>) -> Option<String> {
     let items = Vec::from_iter(items);
     (!items.is_empty()).then(|| format!("{what}: {}", items.join("; ")))
-}
-
-/// Refuses a folder that the kit deletes. Returns a notice for one that Cargo deletes.
-fn check_output_folder(out: &Path, target: &Path) -> Result<Option<String>, String> {
-    let absolute = out.canonicalize().or_else(|_| path::absolute(out)).unwrap_or_default();
-    let absolute = normalize(&absolute);
-    let out = shown(out).display();
-    if absolute.starts_with(target.join("course")) {
-        return Err(format!("OUT is {out}, where the kit deletes files: name another folder"));
-    }
-    let advice = "Set OUT to keep them elsewhere";
-    let notice = format!("the grades are in {out}, which `cargo clean` deletes. {advice}");
-    Ok(absolute.starts_with(target).then_some(notice))
 }
 
 /// Returns a path relative to the current folder, if it is inside.

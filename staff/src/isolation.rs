@@ -1,14 +1,17 @@
-//! Runs a program isolated from the machine, in a sandbox (bubblewrap) if the system has it. The
-//! program has no network, no other processes and no secrets in its environment. It sees only its
-//! own files, the compiler's and the system's. Without bubblewrap, only the environment is
-//! isolated.
+//! Keeps students' code away from the machine. In bubblewrap's sandbox, a program has no network
+//! and no other processes, and sees only its own files, the compiler's and the system's. Where that
+//! cannot work, it may run as an unprivileged user. It never has secrets in its environment.
 
 use crate::toolchain;
 use handout::Vendor;
+use handout::files::about;
 use std::env;
 use std::ffi::OsStr;
+use std::os::unix::fs::MetadataExt;
+use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::str::FromStr;
 
 /// The system folders that a compiler and make need. Some of them may not exist.
 const SYSTEM_FOLDERS: [&str; 8] =
@@ -21,42 +24,141 @@ const CARGO_HOME_ENTRIES: [&str; 4] = ["bin", "config.toml", "git", "registry"];
 const INHERITED_VARIABLES: [&str; 7] =
     ["CARGO", "CARGO_HOME", "HOME", "LANG", "PATH", "RUSTUP_HOME", "RUSTUP_TOOLCHAIN"];
 
+/// What the staff ask for, with the setting `SANDBOX`.
+#[derive(Debug, Default, Clone, PartialEq)]
+pub enum Sandbox {
+    #[default]
+    Required,
+    Optional,
+    User(String),
+}
+
+impl FromStr for Sandbox {
+    type Err = String;
+
+    fn from_str(word: &str) -> Result<Sandbox, String> {
+        match (word, word.strip_prefix("user:")) {
+            ("required", _) => Ok(Sandbox::Required),
+            ("optional", _) => Ok(Sandbox::Optional),
+            (_, Some(name)) => Ok(Sandbox::User(name.to_owned())),
+            _ => Err(format!("SANDBOX is {word:?}, but must be required, optional or user:NAME")),
+        }
+    }
+}
+
+/// A way to confine programs that works on this machine.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub enum Confinement {
+    Bubblewrap,
+    User { user: u32, group: u32 },
+    None,
+}
+
+impl Confinement {
+    /// Tries what the staff ask for. No confined program may enter the folder of the grades.
+    pub fn find(sandbox: &Sandbox, grades: &Path) -> Result<Confinement, String> {
+        if let Sandbox::User(name) = sandbox {
+            let found = Confinement::of_user(name, grades);
+            return found.map_err(|why| format!("students' code cannot run as {name}: {why}"));
+        }
+        // A sandbox in which the compiler cannot start would fail every submission.
+        let Err(why) = Confinement::Bubblewrap.start_compiler() else {
+            return Ok(Confinement::Bubblewrap);
+        };
+        if *sandbox == Sandbox::Required {
+            return Err(format!(
+                "students' code needs a sandbox, so none was compiled: {why}\nInstall bubblewrap \
+                 (sudo apt install bubblewrap), and allow user namespaces. \
+                 docs/grading.md#the-sandbox says how, and what to do on other machines."
+            ));
+        }
+        eprintln!(
+            "NOTICE: submissions run without a sandbox: {why}. Only the checks at compile time keep \
+             the students' code away from your files and your network."
+        );
+        Ok(Confinement::None)
+    }
+
+    fn of_user(name: &str, grades: &Path) -> Result<Confinement, String> {
+        let number = |option| {
+            let said = answer(Command::new("id").args([option, "--", name]))?;
+            said.parse().map_err(|_| format!("id has answered {said:?}"))
+        };
+        let found = Confinement::User { user: number("-u")?, group: number("-g")? };
+        found.start_compiler().map_err(|why| {
+            format!("{why}. Grade as root, and install Rust where that user can read it")
+        })?;
+        for secret in [course::root(), grades] {
+            let folder = secret.canonicalize().map_err(about(secret))?;
+            let mut test = Isolation::new(Vec::new(), found).command("test");
+            if answer(test.arg("-x").arg(&folder).current_dir("/")).is_ok() {
+                return Err(format!(
+                    "that user can enter {}: run chmod 700 on it",
+                    folder.display()
+                ));
+            }
+        }
+        Ok(found)
+    }
+
+    fn start_compiler(self) -> Result<String, String> {
+        answer(Isolation::new(Vec::new(), self).command("rustc").arg("--version").current_dir("/"))
+    }
+}
+
+fn answer(command: &mut Command) -> Result<String, String> {
+    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).trim().to_owned();
+    match command.stdin(Stdio::null()).output() {
+        Ok(output) if output.status.success() => Ok(text(&output.stdout)),
+        Ok(output) => Err(text(&output.stderr)),
+        Err(error) => {
+            Err(format!("{} cannot be started: {error}", command.get_program().display()))
+        }
+    }
+}
+
 #[derive(Debug, Clone)]
 pub struct Isolation {
     /// The folders that the program may write to.
     writable_folders: Vec<PathBuf>,
     /// The folders of the compiler and of vendored crates, which the program may read.
     toolchain: Vec<PathBuf>,
-    has_bubblewrap: bool,
+    confinement: Confinement,
 }
 
 impl Isolation {
-    /// Isolates programs that write to these folders. If only their environment can be isolated,
-    /// also returns the reason.
-    pub fn new(writable_folders: Vec<PathBuf>) -> (Isolation, Option<String>) {
+    pub fn new(writable_folders: Vec<PathBuf>, confinement: Confinement) -> Isolation {
         let mut toolchain = toolchain::sysroot().map_or_else(Vec::new, toolchain_folders);
         toolchain.extend(Vendor::of(course::root()).folders);
-        let mut isolation = Isolation { writable_folders, toolchain, has_bubblewrap: true };
-        // A sandbox in which the compiler cannot start would fail every submission.
-        let mut attempt = isolation.command("rustc");
-        attempt.arg("--version");
-        let why = match attempt.stdin(Stdio::null()).output() {
-            Ok(output) if output.status.success() => None,
-            Ok(output) => Some(String::from_utf8_lossy(&output.stderr).trim().to_owned()),
-            Err(error) => Some(format!("bubblewrap (bwrap) cannot be started: {error}")),
-        };
-        isolation.has_bubblewrap = why.is_none();
-        (isolation, why)
+        Isolation { writable_folders, toolchain, confinement }
+    }
+
+    /// Lets the unprivileged user, if there is one, write to all that is now in the folders.
+    pub fn hand_over(&self) -> Result<(), String> {
+        let Confinement::User { user, group } = self.confinement else { return Ok(()) };
+        self.writable_folders.iter().try_for_each(|folder| change_owner(folder, user, group))
+    }
+
+    /// Gives a folder back to the owner of its parent.
+    pub fn take_back(&self, folder: &Path) -> Result<(), String> {
+        let Confinement::User { .. } = self.confinement else { return Ok(()) };
+        let parent = folder.join("..").metadata().map_err(about(folder))?;
+        change_owner(folder, parent.uid(), parent.gid())
     }
 
     pub fn command(&self, program: impl AsRef<OsStr>) -> Command {
-        let outermost = if self.has_bubblewrap { "bwrap".as_ref() } else { program.as_ref() };
-        let mut command = Command::new(outermost);
+        let has_bubblewrap = self.confinement == Confinement::Bubblewrap;
+        let mut command =
+            Command::new(if has_bubblewrap { "bwrap".as_ref() } else { program.as_ref() });
         command.env_clear();
         command
             .envs(INHERITED_VARIABLES.iter().filter_map(|name| Some((name, env::var_os(name)?))));
         toolchain::pin(&mut command);
-        if !self.has_bubblewrap {
+        if let Confinement::User { user, group } = self.confinement {
+            command.uid(user).gid(group).env("HOME", "/nonexistent");
+            command.env("CARGO_HOME", cargo_home()).env("RUSTUP_HOME", rustup_home());
+        }
+        if !has_bubblewrap {
             return command;
         }
         command.args(["--unshare-all", "--die-with-parent", "--new-session"]);
@@ -72,6 +174,11 @@ impl Isolation {
         command.arg("--").arg(program);
         command
     }
+}
+
+/// This follows no links.
+fn change_owner(folder: &Path, user: u32, group: u32) -> Result<(), String> {
+    answer(Command::new("chown").args(["-RP", &format!("{user}:{group}")]).arg(folder)).map(drop)
 }
 
 /// Returns the folders of a compiler, which may come from conda or an archive instead of rustup.
@@ -99,8 +206,9 @@ fn tool_home(variable: &str, folder: &str) -> PathBuf {
 #[test]
 fn the_sandbox_shows_a_compiler_from_anywhere_but_not_the_folder_around_it() {
     let toolchain = toolchain_folders("/ada/conda".as_ref());
-    let command = Isolation { writable_folders: Vec::new(), toolchain, has_bubblewrap: true }
-        .command("cargo");
+    let confinement = Confinement::Bubblewrap;
+    let command =
+        Isolation { writable_folders: Vec::new(), toolchain, confinement }.command("cargo");
     let words: Vec<_> = command.get_args().map(OsStr::to_string_lossy).collect();
     let shown = words.windows(2).filter(|it| it[0] == "--ro-bind-try" && it[1].starts_with("/ada"));
     assert_eq!(shown.map(|it| &*it[1]).collect::<Vec<_>>(), ["/ada/conda/bin", "/ada/conda/lib"]);

@@ -85,14 +85,17 @@ impl Results {
         Some((report.as_deref()?, run))
     }
 
-    /// Counts the runs as passed that have failed a statistical check, unless a test has more than
-    /// `most` of them.
-    pub fn excuse_chance(&mut self, most: usize) {
+    /// Counts the runs as passed that have failed a statistical check, unless a test has too many.
+    ///
+    /// A correct solution fails such a check in at most one run of a thousand. So for any number of
+    /// runs, it exceeds this allowance in about one of a million tests, or in fewer.
+    pub fn excuse_chance(&mut self) {
         let is_chance = |run: &Run| {
             let cause = CauseId::from_id(&run.failure_cause().id);
             run.verdict == RunVerdict::Fail && cause.is_some_and(CauseId::is_statistical)
         };
         for test in &mut self.tests {
+            let most = (3 + test.runs.len() / 50).min(test.runs.len().div_ceil(2));
             let unlucky = Vec::from_iter(test.runs.iter_mut().filter(|run| is_chance(run)));
             if unlucky.len() <= most {
                 unlucky.into_iter().for_each(|run| run.verdict = RunVerdict::Pass);

@@ -8,7 +8,7 @@ mod identity;
 pub use compile::{BuildFailure, CompileLimits, Profile};
 
 use crate::folder_lock::FolderLock;
-use crate::isolation::Isolation;
+use crate::isolation::{Confinement, Isolation};
 use crate::results::Results;
 use crate::toolchain;
 use course::{Make, OPTIMIZED_BUILD, Supervisor};
@@ -20,8 +20,9 @@ use handout::tree::{self, Tree};
 use labos::files::set_modified;
 use std::env;
 use std::ffi::{OsStr, OsString};
-use std::fs;
+use std::fs::{self, Permissions};
 use std::io::{self, ErrorKind};
+use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 use std::time::{Duration, SystemTime};
@@ -40,6 +41,8 @@ pub struct WorkTree {
     _lock: FolderLock,
 }
 
+const KEPT_BUILD: &str = "kept-build";
+
 const NEVER_STOPPED: &str = "nobody stops this supervisor";
 
 /// Returns the target directory in which this program was built.
@@ -56,22 +59,30 @@ impl WorkTree {
         for path in [&tree, &build] {
             fs::create_dir_all(path).map_err(about(path))?;
         }
-        let kept_build = folder.join("kept-build");
+        let kept_build = folder.join(KEPT_BUILD);
         let unfinished_mark = folder.join("kit-is-unfinished");
         Ok(WorkTree { tree, build, kept_build, unfinished_mark, isolation: None, _lock: lock })
     }
 
-    /// From now on, isolates programs in the tree from the machine, as far as possible. Fetches the
-    /// dependencies first, because isolated builds have no network. If isolation is not possible,
-    /// returns the reason.
-    pub fn isolate(&mut self) -> Result<Option<String>, String> {
+    /// From now on, isolates programs in the tree from the machine. Fetches the dependencies first,
+    /// because isolated builds have no network.
+    pub fn isolate(&mut self, confinement: Confinement) -> Result<(), String> {
         // If something is missing after that, the first build reports it.
         let mut fetch = self.command(cargo());
         toolchain::pin(&mut fetch);
         self.output(fetch.args(["fetch", "--quiet"]))?;
-        let (isolation, why) = Isolation::new(vec![self.tree.clone(), self.build.clone()]);
-        self.isolation = Some(isolation);
-        Ok(why)
+        // The names and the logs of runs contain their seeds.
+        let folder = self.tree.with_file_name("");
+        let is_of_user = matches!(confinement, Confinement::User { .. });
+        set_mode(&folder, if is_of_user { 0o711 } else { 0o700 })?;
+        self.isolation =
+            Some(Isolation::new(vec![self.tree.clone(), self.build.clone()], confinement));
+        self.hand_over()
+    }
+
+    /// Lets isolated programs write to what has been put into the tree and its build.
+    pub fn hand_over(&self) -> Result<(), String> {
+        self.isolation.as_ref().map_or(Ok(()), Isolation::hand_over)
     }
 
     /// Prepares a build without any submission, in which only the kit may be compiled until
@@ -94,7 +105,8 @@ impl WorkTree {
         let mut clean = self.command(cargo());
         self.succeed(clean.args(["clean", "--quiet"]).args(OPTIMIZED_BUILD).args(packages))?;
         remove(&self.kept_build)?;
-        fs::rename(&self.build, &self.kept_build).map_err(about(&self.kept_build))
+        fs::rename(&self.build, &self.kept_build).map_err(about(&self.kept_build))?;
+        self.isolation.as_ref().map_or(Ok(()), |it| it.take_back(&self.kept_build))
     }
 
     /// Removes everything that was built. If a build was kept, starts again from a copy of it.
@@ -104,6 +116,10 @@ impl WorkTree {
             return fs::create_dir(&self.build).map_err(about(&self.build));
         }
         copy_with_times(&self.kept_build, &self.build).map_err(about(&self.build))
+    }
+
+    pub fn remove_builds(&self) -> Result<(), String> {
+        remove(&self.build).and_then(|()| remove(&self.kept_build))
     }
 
     /// From now on, starts from the build that `other` has kept. That build must be of the same
@@ -120,6 +136,14 @@ impl WorkTree {
             let file = self.tree.join(path);
             set_modified(&file, before_the_build).map_err(about(&file))?;
         }
+        Ok(())
+    }
+
+    /// Copies the adopted build, so that other commands can go on to use the tree that it came from.
+    pub fn copy_kept_build(&mut self) -> Result<(), String> {
+        let own = self.tree.with_file_name(KEPT_BUILD);
+        copy_with_times(&self.kept_build, &own).map_err(about(&own))?;
+        self.kept_build = own;
         Ok(())
     }
 
@@ -309,6 +333,11 @@ pub fn remove(folder: &Path) -> Result<(), String> {
         Err(error) if error.kind() != ErrorKind::NotFound => Err(about(folder)(error)),
         _ => Ok(()),
     }
+}
+
+/// Sets the permissions of a file or a folder.
+pub fn set_mode(path: &Path, mode: u32) -> Result<(), String> {
+    fs::set_permissions(path, Permissions::from_mode(mode)).map_err(about(path))
 }
 
 /// Returns the output of a program: its standard output, then its standard error.

@@ -27,7 +27,7 @@ fn a_later_grading_keeps_the_rows_of_earlier_releases() {
 
         fs::create_dir(folder.path().join("zoe")).expect("writable");
         let mut staff = Command::new(env!("CARGO_BIN_EXE_staff"));
-        staff.args(["grade", "zoe", "--out"]).arg(&out).current_dir(&folder);
+        staff.args(["grade", "zoe", "--sandbox=optional", "--out"]).arg(&out).current_dir(&folder);
         match out.join("grade.toml") {
             rules if rules.exists() => staff.arg("--rules").arg(rules),
             _ => staff.args(["--part=2A", "--part=2B"]),
@@ -57,7 +57,10 @@ fn a_later_grading_keeps_the_rows_of_earlier_releases() {
         let name = name.expect("the first student has a folder");
         fs::create_dir(folder.path().join(&name)).expect("writable");
         let mut staff = Command::new(env!("CARGO_BIN_EXE_staff"));
-        staff.args(["grade", &name, "--part=2D", "--out"]).arg(&out).current_dir(&folder);
+        staff
+            .args(["grade", &name, "--part=2D", "--sandbox=optional", "--out"])
+            .arg(&out)
+            .current_dir(&folder);
         assert!(staff.output().expect("staff runs").status.success());
         assert!(table().contains(&format!("\n{name},{start}")), "{}", table());
     }

@@ -67,7 +67,7 @@ pub fn check_grading(check: &CheckRun) -> Result<(), Problem> {
         rules += OPTIMIZING_RULE;
     }
     write_file(&folder.join("grade.toml"), rules)?;
-    let mut grade = make(&["grade"]);
+    let mut grade = make(&["grade", "SANDBOX=optional"]);
     for (setting, name) in [("DIRS", "class"), ("RULES", "grade.toml"), ("OUT", "grades")] {
         grade.arg(format!("{setting}={}", folder.join(name).display()));
     }

@@ -1,7 +1,7 @@
 //! The steps that grade a small class as the staff do: with two workers, with the sandbox and the
-//! optimizer, without them, and through the two scripts for Gradescope in `docs/grading.md`.
+//! optimizer, without them, and in jobs.
 //!
-//! Apart from the recommended policy, the tests are simulated, so the points do not depend on the
+//! Apart from the default policy, the tests are simulated, so the points do not depend on the
 //! speed of the machine. All commands share the build of the kit that `make grade` keeps.
 
 use super::CheckRun;
@@ -10,15 +10,12 @@ use super::programs::{empty_folder, output};
 use crate::problem::Problem;
 use checks::tools::answer;
 use checks::tree::{about, read_text, write_file, write_script};
-use course::{CauseId, Make, root};
+use course::{Make, root};
 use handout::{build, tree};
-use serde_json::Value;
-use staff::isolation::{cargo_home, rustup_home};
+use staff::parallel;
 use staff::work_tree::remove;
 use std::env;
-use std::fs;
 use std::iter;
-use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -30,7 +27,32 @@ pub const OPTIMIZING_RULE: &str = "time_limit = 120\n";
 /// Each student hands in the reference's Raft, with another text in place of this one.
 pub const MAJORITY_CONDITION: &str = "granted < quorum(self.members().count())";
 
-const OWN_TERM_CONDITION: &str = "self.log.has(on_majority, self.term)";
+/// The name of a student, and words of the feedback.
+const HIDDEN_BUGS: [(&str, &str); 2] = [
+    ("careless", "by counting replicas"),
+    ("racy", "race: `append_entries` ran between two lines of `start`"),
+];
+
+/// The edits that plant them: a file, a text in it, and its replacement.
+const HIDDEN_EDITS: [(&str, &str, &str); 3] = [
+    (
+        "careless/raft/src/replication.rs",
+        "self.log.has(on_majority, self.term)",
+        "self.is_leader()",
+    ),
+    (
+        "racy/raft/src/replication.rs",
+        "if !self.is_leader() {\n            return None;\n        }\n        let index",
+        "let index",
+    ),
+    (
+        "racy/raft/src/raft.rs",
+        "let command = command.into();",
+        "if !self.state().1 { return None; }\nlet command = command.into();",
+    ),
+];
+
+const FIRST_SEED: &str = "616760670324920848";
 
 /// The name of each student, the text, and the start of the row in `grades.csv`.
 const SAMPLE_CLASS: [(&str, &str, &str); 3] = [
@@ -40,21 +62,7 @@ const SAMPLE_CLASS: [(&str, &str, &str); 3] = [
     ("wrong", "granted < quorum(3)", "65,100,65,\n"),
 ];
 
-/// The scripts that replace programs. Nothing is installed, and there is no sandbox.
-const MOCK_PROGRAMS: [(&str, &str); 3] = [
-    ("apt-get", "echo \"mock: apt-get $*\""),
-    ("curl", "echo 'echo \"mock: rustup-init $*\"'"),
-    ("bwrap", "echo 'mock: bwrap makes no sandbox' >&2; exit 1"),
-];
-
-/// The only changes to the scripts of the page: their paths, and simulated tests.
-const SCRIPT_REPLACEMENTS: [(&str, &str); 5] = [
-    ("/autograder", "\"$TOP\"/autograder"),
-    ("/tmp/grades", "\"$TOP\"/grades"),
-    ("/opt/cargo", "\"$OUR_CARGO\""),
-    ("/opt/rustup", "\"$OUR_RUSTUP\""),
-    ("PARTS=2 RULES=recommended", "RULES=\"$TOP\"/grade.toml"),
-];
+const MOCK_SANDBOX: &str = "#!/bin/sh\necho 'mock: bwrap makes no sandbox' >&2; exit 1\n";
 
 const NO_SANDBOX_NOTICE: &str = "NOTICE: submissions run without a sandbox";
 
@@ -81,8 +89,9 @@ pub fn grade_sample_class(check: &CheckRun) -> Result<(), Problem> {
         scratch.check_appeal(OPTIMIZED_IN_SANDBOX.out)?;
     }
     scratch.grade_class(&WITHOUT_SANDBOX)?;
-    scratch.check_gradescope_scripts()?;
-    scratch.check_recommended(check)?;
+    scratch.check_private_file()?;
+    scratch.check_jobs()?;
+    scratch.check_default(check)?;
     Ok(remove(&scratch.path)?)
 }
 
@@ -99,14 +108,19 @@ pub fn grade_with_two_workers(check: &CheckRun) -> Result<(), Problem> {
 /// A run that failed in a release's grading fails again, on the sources that were stored with it.
 fn check_stored_appeal(commit: &str, student: &str, test: &str, seed: u64) -> Result<(), Problem> {
     let stored = unpack_stored(commit, "workers")?;
-    let mut make = Command::new("make");
-    make.args(["appeal", &format!("STUDENT={student}"), &format!("TEST={test}")])
-        .current_dir(root());
+    let mut make = make(&["appeal", &format!("STUDENT={student}"), &format!("TEST={test}")]);
     let said = run_and_echo(make.arg(format!("OUT={}", stored.join("term/grades").display())))?;
     require_text("the appeal", &said, &format!("Replaying {test} with seed {seed}"))?;
     require_text("the appeal", &said, "The run failed as it did in grading.")?;
     // `make clean` would keep a folder with grades.
     Ok(remove(&stored)?)
+}
+
+/// Each step says for itself whether it expects the sandbox.
+fn make(words: &[&str]) -> Command {
+    let mut make = Command::new("make");
+    make.args(words).arg("SANDBOX=optional").current_dir(root());
+    make
 }
 
 fn scratch_folder() -> Result<GradingFolder, Problem> {
@@ -133,16 +147,16 @@ impl GradingFolder {
     pub fn new(path: PathBuf) -> Result<GradingFolder, Problem> {
         write_file(&path.join("grade.toml"), GRADING_RULES)?;
         write_file(&path.join("optimized.toml"), [GRADING_RULES, OPTIMIZING_RULE].concat())?;
-        for (name, script) in MOCK_PROGRAMS {
-            write_script(&path.join("mocks").join(name), &format!("#!/bin/sh\n{script}\n"))?;
-        }
+        write_script(&path.join("mocks/bwrap"), MOCK_SANDBOX)?;
         let scratch = GradingFolder { path };
         for (name, text, _) in SAMPLE_CLASS {
             scratch.write_submission(&format!("class/{name}"), text)?;
         }
-        // Grading upgrades old solutions, and must not take this file for their disk.
+        // Grading upgrades old solutions, and must not take this file for their disk. It accepts an
+        // immutable static.
         let library = "class/correct/raft/src/lib.rs";
-        let export = "mod persister;\npub use persister::PersisterStats;\n";
+        let export = "mod persister;\npub use persister::PersisterStats;\n\
+                      pub static PAUSE: std::time::Duration = std::time::Duration::from_millis(5);\n";
         write_file(&scratch.path.join(library), scratch.read(library)? + export)?;
         let persister = scratch.path.join("class/correct/raft/src/persister.rs");
         write_file(&persister, "pub struct PersisterStats;\n")?;
@@ -164,11 +178,8 @@ impl GradingFolder {
     fn grade_class(&self, grading: &Grading) -> Result<(), Problem> {
         let Grading { out, rules, in_sandbox, jobs } = *grading;
         println!("make grade, {}", out.replace('-', " "));
-        let mut make = Command::new("make");
-        make.args(["grade", &format!("JOBS={jobs}")]).current_dir(root());
-        for (name, path) in [("DIRS", "class"), ("RULES", rules), ("OUT", out)] {
-            make.arg(format!("{name}={}", self.path.join(path).display()));
-        }
+        let mut make = self.grade([("DIRS", "class"), ("RULES", rules), ("OUT", out)]);
+        make.arg(format!("JOBS={jobs}"));
         if !in_sandbox {
             self.put_mocks_on_path(&mut make)?;
         }
@@ -186,41 +197,79 @@ impl GradingFolder {
             .try_for_each(|(name, _, row)| require_text(&file, &table, &format!("\n{name},{row}")))
     }
 
-    /// The bug of figure 8 passes the graded tests of 2B, but not the rest of this policy.
-    fn check_recommended(&self, check: &CheckRun) -> Result<(), Problem> {
-        self.write_submission("careless", MAJORITY_CONDITION)?;
-        let file = "careless/raft/src/replication.rs";
-        let replication = self.read(file)?;
-        require_text(file, &replication, OWN_TERM_CONDITION)?;
-        write_file(
-            &self.path.join(file),
-            replication.replace(OWN_TERM_CONDITION, "self.is_leader()"),
-        )?;
-        write_file(&self.path.join("recommended/.seeds.toml"), "2B = 1000000000\n")?;
-        let make = |words: &[&str]| {
-            let mut make = Command::new("make");
-            make.args(words).arg(format!("OUT={}", self.path.join("recommended").display()));
-            run_and_echo(make.current_dir(root()))
-        };
-        let upload = format!("DIRS={}", self.path.join("careless").display());
-        let graded = make(&["grade", &upload, "PARTS=2B", "RULES=recommended"]);
-        let page = self.read("recommended/careless/grade.md")?;
-        if page.contains("the machine was busy when") {
-            check.skip("the recommended policy", "run this step on an idle machine");
+    /// Returns `make grade` with settings that name paths in this folder.
+    fn grade<const N: usize>(&self, paths: [(&str, &str); N]) -> Command {
+        let mut make = make(&["grade"]);
+        make.args(paths.map(|(name, path)| format!("{name}={}", self.path.join(path).display())));
+        make
+    }
+
+    /// Without a sandbox, the compiler reads the file, and puts it into its first line.
+    fn check_private_file(&self) -> Result<(), Problem> {
+        let file = self.path.join("notes.txt");
+        write_file(&file, "PRIVATE")?;
+        let text = format!("const {{ panic!(\"{{}}\", include_str!({file:?})) }}");
+        self.write_submission("curious", &text)?;
+        let mut make =
+            self.grade([("DIRS", "curious"), ("RULES", "grade.toml"), ("OUT", "private")]);
+        self.put_mocks_on_path(&mut make)?;
+        run_and_echo(&mut make)?;
+        let grade = self.read("private/curious/grade.json")?;
+        require_text("grade.json", &grade, "`include_str` in raft/src/election.rs")?;
+        Problem::of(&Vec::from_iter(grade.contains("PRIVATE").then_some(grade)))
+    }
+
+    /// Jobs that run at once give the same files as one command, and an appeal works afterwards.
+    fn check_jobs(&self) -> Result<(), Problem> {
+        let grade = || self.grade([("DIRS", "class"), ("RULES", "grade.toml"), ("OUT", "in-jobs")]);
+        let jobs =
+            parallel::map(["SHARD=1/2", "SHARD=2/2"], 2, |share| run_and_echo(grade().arg(share)));
+        jobs.into_iter().try_for_each(|job| job.map(drop))?;
+        run_and_echo(&mut grade())?;
+        for file in ["grades.csv", "broken/grade.md", "wrong/grade.md"] {
+            let whole = self.read(&format!("{}/{file}", WITHOUT_SANDBOX.out))?;
+            require_text(file, &self.read(&format!("in-jobs/{file}"))?, &whole)?;
+        }
+        self.check_appeal("in-jobs")
+    }
+
+    /// Each bug passes the graded tests of 2B, but not the rest of the default policy.
+    fn check_default(&self, check: &CheckRun) -> Result<(), Problem> {
+        for (name, _) in HIDDEN_BUGS {
+            self.write_submission(&format!("hidden/{name}"), MAJORITY_CONDITION)?;
+        }
+        for (file, right, wrong) in HIDDEN_EDITS {
+            let file = format!("hidden/{file}");
+            let source = self.read(&file)?;
+            require_text(&file, &source, right)?;
+            write_file(&self.path.join(file), source.replace(right, wrong))?;
+        }
+        write_file(&self.path.join("default/.seeds.toml"), format!("2B = {FIRST_SEED}\n"))?;
+        let graded =
+            run_and_echo(self.grade([("DIRS", "hidden"), ("OUT", "default")]).arg("PARTS=2B"));
+        if self.read("default/grades.csv")?.contains("the machine was busy when") {
+            check.skip("the default policy", "run this step on an idle machine");
             return Ok(());
         }
         graded?;
-        require_text("grade.md", &page, "by counting replicas")?;
-        if page.contains("100 of 100") || page.contains("10000000") {
-            return Err(Problem::Found(format!("full points, or a seed, in grade.md:\n{page}")));
+        for (name, diagnosis) in HIDDEN_BUGS {
+            let page = self.read(&format!("default/{name}/grade.md"))?;
+            require_text("grade.md", &page, diagnosis)?;
+            if page.contains("100 of 100") || page.contains(&FIRST_SEED[..8]) {
+                return Err(Problem::Found(format!(
+                    "full points, or a seed, in grade.md:\n{page}"
+                )));
+            }
+            let out = format!("OUT={}", self.path.join("default").display());
+            let said = run_and_echo(&mut make(&["appeal", &format!("STUDENT={name}"), &out]))?;
+            require_text("the appeal", &said, "failed as it did")?;
         }
-        require_text("the appeal", &make(&["appeal", "STUDENT=careless"])?, "failed as it did")
+        Ok(())
     }
 
     /// An appeal needs only the grades. It shows the seed, and the same failure.
     fn check_appeal(&self, out: &str) -> Result<(), Problem> {
-        let mut make = Command::new("make");
-        make.args(["appeal", "STUDENT=wrong"]).current_dir(root());
+        let mut make = make(&["appeal", "STUDENT=wrong"]);
         let said = run_and_echo(make.arg(format!("OUT={}", self.path.join(out).display())))?;
         let expected = [
             "many_elections_2a failed with seed 700",
@@ -246,53 +295,6 @@ impl GradingFolder {
         Ok(())
     }
 
-    /// Runs the scripts in folders like those of Gradescope.
-    fn check_gradescope_scripts(&self) -> Result<(), Problem> {
-        let [setup, run] = gradescope_scripts(&read_text(&root().join("docs/grading.md"))?)?;
-        write_script(&self.path.join("autograder/source/setup.sh"), &setup)?;
-        write_script(&self.path.join("autograder/run_autograder"), &run)?;
-        let [tree, results] = ["source/raftlab", "results"].map(|it| format!("autograder/{it}"));
-        symlink(root(), self.path.join(&tree)).map_err(about(tree.as_ref()))?;
-        fs::create_dir(self.path.join(&results)).map_err(about(results.as_ref()))?;
-
-        require_text(
-            "the output of setup.sh",
-            &self.run("source/setup.sh")?,
-            "mock: rustup-init -y",
-        )?;
-        require_text("grades/grades.csv", &self.read("grades/grades.csv")?, ",100,100,100,\n")?;
-
-        let [_, (_, correct, _), (_, wrong, _)] = SAMPLE_CLASS;
-        self.write_submission("autograder/submission/my-raft", wrong)?;
-        self.write_submission("autograder/submission/my-raft copy", wrong)?;
-        self.expect_autograder_score(65.0, CauseId::ElectedByMajority.claim())?;
-        // `make grade` fails here, but the student must still get the reason.
-        self.write_submission("autograder/submission/my-raft copy", correct)?;
-        self.expect_autograder_score(0.0, "it has two versions of raft")
-    }
-
-    /// Checks the result of `run_autograder`, because that script succeeds even if grading fails.
-    fn expect_autograder_score(&self, score: f64, words: &str) -> Result<(), Problem> {
-        self.run("run_autograder")?;
-        let file = "autograder/results/results.json";
-        let text = self.read(file)?;
-        let results: Value = serde_json::from_str(&text).map_err(about(file.as_ref()))?;
-        if results["score"].as_f64() != Some(score) {
-            return Err(Problem::Found(format!("{file} should have the score {score}:\n{text}")));
-        }
-        require_text(file, &text, words)
-    }
-
-    fn run(&self, script: &str) -> Result<String, Problem> {
-        println!("Gradescope's {script}");
-        let autograder = self.path.join("autograder");
-        let mut command = Command::new(autograder.join(script));
-        command.current_dir(autograder).env("TOP", &self.path);
-        command.env("OUR_CARGO", cargo_home()).env("OUR_RUSTUP", rustup_home());
-        self.put_mocks_on_path(&mut command)?;
-        run_and_echo(&mut command)
-    }
-
     /// Puts the mocks first on the path of a command.
     pub fn put_mocks_on_path(&self, command: &mut Command) -> Result<(), String> {
         let (mocks, path) = (self.path.join("mocks"), env::var_os("PATH").unwrap_or_default());
@@ -306,36 +308,8 @@ impl GradingFolder {
     }
 }
 
-/// Returns `setup.sh` and `run_autograder` from the staff's page, with the [`SCRIPT_REPLACEMENTS`].
-fn gradescope_scripts(page: &str) -> Result<[String; 2], Problem> {
-    let section = page.split("\n### ").find(|it| it.starts_with("Gradescope\n"));
-    let blocks =
-        section.unwrap_or_default().split("```").filter_map(|it| it.strip_prefix("bash\n"));
-    let scripts: Vec<String> = blocks.map(adapt_script).collect::<Result<_, _>>()?;
-    let not_two = |_| String::from("the staff's page must have two scripts under \"Gradescope\"");
-    scripts.try_into().map_err(not_two).map_err(Problem::Found)
-}
-
-/// Applies the [`SCRIPT_REPLACEMENTS`]. Refuses a script that would still name a path of this
-/// machine.
-fn adapt_script(script: &str) -> Result<String, Problem> {
-    let mut script = script.to_owned();
-    for (old, new) in SCRIPT_REPLACEMENTS {
-        require_text("a script for Gradescope", &script, old)?;
-        script = script.replace(old, new);
-    }
-    let mut words = script.split([' ', '\n', '=', '>', '<']);
-    match words.find(|word| word.starts_with(['/', '~'])) {
-        Some(path) => {
-            let advice = format!("add it to CHANGES in {}", file!());
-            Err(Problem::Found(format!("a script for Gradescope uses {path}: {advice}")))
-        }
-        None => Ok(script),
-    }
-}
-
 /// Runs a program, which must succeed. Shows its output, and returns it.
-fn run_and_echo(command: &mut Command) -> Result<String, Problem> {
+pub fn run_and_echo(command: &mut Command) -> Result<String, Problem> {
     Make::clear(command);
     let output = output(command)?;
     let text = String::from_utf8_lossy(&[output.stderr, output.stdout].concat()).into_owned();
@@ -348,13 +322,4 @@ fn run_and_echo(command: &mut Command) -> Result<String, Problem> {
 pub fn require_text(name: &str, text: &str, expected: &str) -> Result<(), Problem> {
     let missing = || Problem::Found(format!("{name} does not contain {expected:?}:\n{text}"));
     text.contains(expected).then_some(()).ok_or_else(missing)
-}
-
-#[test]
-fn the_scripts_of_the_page_name_no_path_of_this_machine() {
-    let page = fs::read_to_string(root().join("docs/grading.md")).expect("readable");
-    let [setup, run] = gradescope_scripts(&page).expect("the page has both scripts");
-    assert!(setup.contains("apt-get") && run.contains("results.json"), "{setup}{run}");
-    let refused = gradescope_scripts(&page.replace("rm -rf /tmp/grades/", "rm -rf /var/grades/"));
-    assert!(matches!(refused, Err(Problem::Found(why)) if why.contains("uses /var/grades/")));
 }

@@ -87,7 +87,9 @@ impl Layout {
     fn grade(&self) -> Result<(), Problem> {
         let scratch = GradingFolder::new(empty_folder("tmp/check-grading")?)?;
         let mut staff = Command::new(&self.staff);
-        staff.args(["grade", "--rules=grade.toml", "--out=out"]).current_dir(&scratch.path);
+        staff
+            .args(["grade", "--rules=grade.toml", "--out=out", "--sandbox=optional"])
+            .current_dir(&scratch.path);
         for (name, text, _) in CLASS {
             scratch.write_submission(name, text)?;
             staff.arg(name);

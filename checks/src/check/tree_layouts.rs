@@ -164,6 +164,7 @@ impl Place<'_> {
         write_file(&self.folder.join("grade.toml"), "parts = [\"2A\"]\nseeds = \"0..1\"\n")?;
         let mut staff = self.command(&self.builds.join("debug/staff"), "clone");
         staff.args(["grade", "--rules=../grade.toml", "--out=../grades", "../tree"]);
+        staff.arg("--sandbox=optional");
         expect(&mut staff, true, "graded")?;
         let table = read_text(&self.folder.join("grades/grades.csv"))?;
         require_text("grades.csv", &table, "tree,100,100,100,")

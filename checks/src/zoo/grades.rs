@@ -1,4 +1,4 @@
-//! `checks zoo grades`: measures how many bugs lose points under the recommended policy of grading,
+//! `checks zoo grades`: measures how many bugs lose points under the default policy of grading,
 //! and checks that the correct variations lose none.
 //!
 //! It plays the policy's simulations, and leaves out its one run on real threads.
@@ -8,7 +8,7 @@ use super::verdicts::{changed_parts, graded_part, held_out_bugs, variations_and_
 use crate::cli::Arguments;
 use crate::problem::Problem;
 use course::Part;
-use staff::grade::recommended::{MOST_FAILURES_BY_CHANCE, pieces};
+use staff::grade::recommended::pieces;
 use staff::results::has_passed;
 use staff::work_tree::WorkTree;
 use staff::zoo::patch::Kind;
@@ -92,7 +92,7 @@ fn first_loss(
         }
         let tests = Vec::from_iter(piece.tests.iter().map(|test| test.name.clone()));
         let mut results = run(work_tree, &arguments, &tests, &[])?;
-        results.excuse_chance(MOST_FAILURES_BY_CHANCE);
+        results.excuse_chance();
         let mut failures = results.all().filter(|(_, run)| !has_passed(run) && run.is_reported());
         if let Some((test, run)) = failures.next() {
             let cause = run.failure_cause().id;

@@ -38,11 +38,28 @@ fn read_json(path: &str) -> Value {
 }
 
 #[test]
-fn the_dev_container_has_the_rust_of_the_workflows() {
+fn the_dev_container_and_gradescope_have_the_rust_of_the_workflows() {
     let workflow = read_text(&root().join(".github/workflows/check.yml")).expect("readable");
     let pinned = workflow.lines().find_map(|line| line.strip_prefix("  RUST: "));
     let pinned = pinned.expect("a version").trim_matches('"');
     assert_eq!(read_json(".devcontainer.json")["image"], format!("rust:{pinned}-bookworm"));
+    let setup = read_text(&root().join("staff/gradescope/setup.sh")).expect("readable");
+    assert!(setup.contains(&format!("--default-toolchain {pinned} ")), "{setup}");
+}
+
+#[test]
+fn the_dev_container_sees_only_the_workspace() {
+    assert!(!read_json(".devcontainer.json").to_string().contains("type=bind"));
+}
+
+#[test]
+fn a_scheduled_job_runs_only_in_a_repository_that_asks_for_it() {
+    for name in ["check.yml", "fuzz.yml", "nightly.yml"] {
+        let workflow = read_text(&root().join(".github/workflows").join(name)).expect("readable");
+        let jobs = workflow.matches("    runs-on: ").count();
+        let guarded = workflow.matches("|| vars.NIGHTLY == 'true'\n").count();
+        assert!(guarded == jobs || !workflow.contains("schedule:"), "{name}");
+    }
 }
 
 #[test]

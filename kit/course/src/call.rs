@@ -82,6 +82,14 @@ impl Call {
         }
     }
 
+    /// Whether a call with these words ignores a variable, because it is risky and only in the
+    /// environment.
+    pub fn ignores(words: &[OsString], name: &str) -> bool {
+        words.first().is_some_and(|first| first == "make")
+            && words.iter().all(|word| word != name)
+            && settings::rows().any(|row| row.is_risky && row.name() == name)
+    }
+
     fn new(command: &'static Command) -> Call {
         Call {
             command,

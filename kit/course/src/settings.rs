@@ -64,7 +64,7 @@ table! { OF_TESTS:
         row("MODE", "mode=", "stress hunt").flags_only_for("stress").always_inherited();
     LOG: LogFilter = log_filter, row("LOG", "", "runs").always_inherited();
     RULES: String = |it| one_of(it, "required optional"),
-        row("RULES", "", "runs").always_inherited();
+        row("RULES", "", "runs").always_inherited().risky();
     EVENTS: bool = switch, row("EVENTS", "", "runs").always_inherited();
 }
 
@@ -73,18 +73,21 @@ table! { OF_TESTS:
 table! { OF_SIMULATION:
     BACKEND: String = |it| one_of(it, "coroutines threads"), row("BACKEND", "backend=", "runs")
         .flags_only_for("tests replays stress").always_inherited();
-    PREEMPT: String = probability, row("PREEMPT", "", "runs").always_inherited();
-    PCT: String = depth, row("PCT", "", "runs").always_inherited();
-    POS: String = |it| word_if(it, true, "1"), row("POS", "", "runs").always_inherited();
-    SURW: String = depth, row("SURW", "", "runs").always_inherited();
+    PREEMPT: String = probability, row("PREEMPT", "", "runs").always_inherited().risky();
+    PCT: String = depth, row("PCT", "", "runs").always_inherited().risky();
+    POS: String = |it| word_if(it, true, "1"), row("POS", "", "runs").always_inherited().risky();
+    SURW: String = depth, row("SURW", "", "runs").always_inherited().risky();
     LATE: String = |it| one_of(it, "off spawned woken relock points mixed"),
-        row("LATE", "", "runs").always_inherited();
+        row("LATE", "", "runs").always_inherited().risky();
     REORDER: String = |it| one_of(it, "off messages links"),
-        row("REORDER", "", "runs").always_inherited();
-    NETWORK: String = |it| one_of(it, "reliable"), row("NETWORK", "", "runs").always_inherited();
-    SLOW: String = |it| word_if(it, false, "off"), row("SLOW", "", "runs").always_inherited();
-    ALONE: String = |it| word_if(it, false, "off"), row("ALONE", "", "runs").always_inherited();
-    CLOCK: String = |it| one_of(it, "steady"), row("CLOCK", "", "runs").always_inherited();
+        row("REORDER", "", "runs").always_inherited().risky();
+    NETWORK: String = |it| one_of(it, "reliable"),
+        row("NETWORK", "", "runs").always_inherited().risky();
+    SLOW: String = |it| word_if(it, false, "off"),
+        row("SLOW", "", "runs").always_inherited().risky();
+    ALONE: String = |it| word_if(it, false, "off"),
+        row("ALONE", "", "runs").always_inherited().risky();
+    CLOCK: String = |it| one_of(it, "steady"), row("CLOCK", "", "runs").always_inherited().risky();
 }
 
 table! { OF_OTHER_COMMANDS:
@@ -110,7 +113,7 @@ table! { OF_OTHER_COMMANDS:
     FROM: Duration = seconds, row("FROM", "from=", "log").inherited();
     TO: Duration = seconds, row("TO", "to=", "log").inherited();
     FOLLOW: bool = switch, row("FOLLOW", "follow", "log").inherited();
-    FRESH: bool = switch, row("FRESH", "", "cluster").inherited();
+    FRESH: bool = switch, row("FRESH", "", "cluster").risky();
     SPARE: usize = |it| number(it, "a number of servers"),
         row("SPARE", "", "cluster chaos").inherited();
     CHAOS_TIME: Duration = duration_or_seconds, row("FOR", "", "chaos").inherited();
@@ -127,18 +130,21 @@ table! { OF_STAFF:
     DIR: PathBuf = path, row("DIR", "", "learn handout exercise").inherited();
     UPGRADED_DIR: PathBuf = path, row("DIR", "", "upgrade");
     FORCE: bool = switch, row("FORCE", "", "upgrade handout");
-    THROUGH: String = text, row("THROUGH", "through=", "learn handout check-course").inherited();
+    THROUGH: String = text, row("THROUGH", "through=", "learn handout check-course").risky();
     BARE: bool = switch, row("BARE", "bare", "learn handout check-course").inherited();
     GIT: bool = switch, row("GIT", "git", "learn handout").inherited();
     BUG: u32 = |it| number(it, "the number of a bug"), row("BUG", "bug=", "exercise").inherited();
     DIRS: Vec<OsString> = paths, row("DIRS", "", "grade").for_words().inherited();
     PARTS: Vec<OsString> = words, row("PARTS", "part=", "grade").inherited();
-    GRADING_RULES: PathBuf = path, row("RULES", "rules=", "grade").inherited();
+    GRADING_RULES: PathBuf = path, row("RULES", "rules=", "grade").risky();
     OUT: PathBuf = path, row("OUT", "out=", "grade appeal").inherited();
     ROSTER: PathBuf = path, row("ROSTER", "roster=", "grade");
     COLUMN: String = text, row("COLUMN", "column=", "grade");
     STUDENT: String = text, row("STUDENT", "student=", "grade appeal");
     REGRADE: bool = switch, row("FORCE", "force", "grade");
+    OVERWRITE: bool = switch, row("OVERWRITE", "overwrite", "grade").risky();
+    SANDBOX: String = text, row("SANDBOX", "sandbox=", "grade appeal").risky();
+    SHARE_OF_CLASS: RunShare = parsed, row("SHARD", "shard=", "grade");
     HANDED_OUT: String = text, row("THROUGH", "through=", "grade");
     APPEALED_TEST: String = text, row("TEST", "test=", "appeal");
     APPEALED_SEED: u64 = seed, row("SEED", "seed=", "appeal");

@@ -9,7 +9,7 @@ use crate::select::parts_of;
 use crate::steps;
 use crate::tasks::{Task, invalid_files, open};
 use crate::text::{counted, short, wrapped};
-use course::{Course, MAKE, Part, StepRow, root};
+use course::{Course, MAKE, Part, StepRow, format_points, root};
 use std::fmt::Write;
 
 pub fn tasks(course: &Course, words: &[String]) -> Result<String, CommandError> {
@@ -65,23 +65,28 @@ fn by_step(part: &Part, steps: &[steps::Step], others: &[Task]) -> String {
 pub fn list(course: &Course) -> String {
     let names = course.tests().map(|(_, test)| test.name.len());
     let width = names.max().unwrap_or(0);
-    course.parts.iter().map(|part| part_table(part, width)).collect::<Vec<_>>().join("\n")
+    course
+        .parts
+        .iter()
+        .map(|part| part_table(part, course.worth(part), width))
+        .collect::<Vec<_>>()
+        .join("\n")
 }
 
-fn part_table(part: &Part, width: usize) -> String {
-    let worth = match part.points() {
-        0 => " (no points)",
-        _ if part.on_request => " (optional)",
-        _ => "",
+fn part_table(part: &Part, worth: f64, width: usize) -> String {
+    let remark = match worth {
+        0.0 => String::from("no points"),
+        _ if part.on_request => format!("optional, {} points", format_points(worth)),
+        _ => format!("{} points", format_points(worth)),
     };
-    let mut text = format!("{}  {}{worth}\n", part.name, part.title);
+    let mut text = format!("{}  {} ({remark})\n", part.name, part.title);
     for test in &part.tests {
         let (name, title, seconds) = (&test.name, &test.title, test.seconds);
-        let points = match part.points() {
-            0 => String::new(),
-            _ => format!("{:>3} points", test.points),
+        let points = match worth {
+            0.0 => String::new(),
+            _ => format!("{} points", format_points(worth * part.share_of(test))),
         };
-        let _ = writeln!(text, "  {name:<width$}  {points:10}  {seconds:>3} s  {title}");
+        let _ = writeln!(text, "  {name:<width$} {points:>11}  {seconds:>3} s  {title}");
     }
     text
 }

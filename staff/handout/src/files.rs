@@ -2,8 +2,10 @@
 
 use labos::files::{canonical, make_executable, move_file, set_modified, with_slashes};
 use std::fmt::Display;
+use std::fs::{self, File};
+use std::io::{self, Write};
 use std::path::{Component, Path, PathBuf};
-use std::{fs, io, process};
+use std::process;
 
 /// Returns the root of this tree, which contains the reference.
 pub fn root() -> PathBuf {
@@ -48,13 +50,15 @@ pub fn write_file(file: &Path, text: impl AsRef<[u8]>) -> Result<(), String> {
 pub fn replace_file(file: &Path, text: impl AsRef<[u8]>) -> Result<(), String> {
     let target = canonical(file).unwrap_or_else(|_| file.to_owned());
     let unfinished = target.with_file_name(format!(".staff-unfinished-{}", process::id()));
-    let keep_permissions = |()| match fs::metadata(&target) {
-        Ok(old) => fs::set_permissions(&unfinished, old.permissions()),
-        Err(_) => Ok(()),
+    let write = |mut file: File| {
+        if let Ok(old) = fs::metadata(&target) {
+            file.set_permissions(old.permissions())?;
+        }
+        file.write_all(text.as_ref())
     };
     fs::create_dir_all(target.with_file_name(""))
-        .and_then(|()| fs::write(&unfinished, text))
-        .and_then(keep_permissions)
+        .and_then(|()| File::create(&unfinished))
+        .and_then(write)
         .and_then(|()| move_file(&unfinished, &target))
         .inspect_err(|_| _ = fs::remove_file(&unfinished))
         .map_err(about(file))

@@ -64,8 +64,7 @@ pub struct Order {
 
 impl Order {
     /// Reads a call of `learn`, `handout` or `upgrade`.
-    pub fn of(call: &mut Call, course: &Course) -> Result<Order, String> {
-        call.ignore_unless(settings::THROUGH, "a part", &|it| Through::part(course, &it).is_ok());
+    pub fn of(call: &Call) -> Result<Order, String> {
         let command = call.command.name;
         let directory = call.get(settings::DIR).or(call.get(settings::UPGRADED_DIR));
         let missing = format!("no directory given: {MAKE} {command} DIR=../my-raft");
@@ -108,6 +107,7 @@ fn checked_tree(course: &Course, through: &Through, has_solutions: bool) -> Resu
         tree.insert(Solutions::FILE.into(), solutions::of(course)?.encode());
         return Ok(tree);
     }
+    git::check_clone(&root())?;
     // Lines of open solutions may come from a stray file, such as an editor's copy.
     if let Some(first) = SolutionLines::read(&through)?.leaks_in(&tree, through.open()).first() {
         let advice = "delete it, or cover it with a TASK or FROM mark";

@@ -22,8 +22,8 @@ fn run() -> Result<String, Problem> {
     if words.first().is_none_or(|word| word != "make") {
         return Err(usage());
     }
-    let mut call = Call::read(&words, &|name| env::var_os(name)).map_err(Problem::Usage)?;
-    let order = Order::of(&mut call, &course).map_err(Problem::Usage)?;
+    let call = Call::read(&words, &|name| env::var_os(name)).map_err(Problem::Usage)?;
+    let order = Order::of(&call).map_err(Problem::Usage)?;
     match call.command.name {
         "handout" => handout::make(&course, &order),
         "learn" => learn::learn(&course, order),

@@ -22,7 +22,7 @@ fn every_setting_has_its_recorded_effect() {
 fn every_setting_has_its_recorded_effect_on_a_tree() {
     let calls = "learn DIR=a,handout DIR=a";
     effects::compare("staff/handout/src/effects.txt", calls, |words, environment| {
-        Order::of(&mut Call::read(words, environment)?, &course::edition().course)
+        Order::of(&Call::read(words, environment)?)
     });
 }
 

@@ -11,7 +11,8 @@ use crate::grade::testing::limits::TestLimits;
 use crate::grade::testing::records;
 use crate::grade::testing::restricted_handout::{kit_hash, restricted_handout};
 use crate::grade::testing::tester::{Setup, Tester, folder_of_worker};
-use crate::grade::{output_folder, print_notice};
+use crate::grade::{out_folder, print_notice};
+use crate::isolation::{Confinement, Sandbox};
 use crate::work_tree::Profile;
 use course::{Course, Mode};
 use handout::problem::Problem;
@@ -27,6 +28,7 @@ pub struct Arguments {
     /// A part, or the start of a test's name.
     pub test: Option<String>,
     pub seed: Option<u64>,
+    pub sandbox: Sandbox,
 }
 
 /// A part in which a student has lost points.
@@ -37,7 +39,7 @@ struct Loss<'l> {
 }
 
 pub fn appeal(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
-    let out = output_folder(arguments.out.as_deref());
+    let out = out_folder::find(arguments.out.as_deref()).map_err(Problem::Usage)?;
     let grade = find_grade(&out, &arguments.student).map_err(Problem::Usage)?;
     let losses: Vec<Loss> = grade.parts.iter().filter_map(|it| list(&out, &grade, it)).collect();
     if losses.is_empty() {
@@ -50,7 +52,8 @@ pub fn appeal(course: &Course, arguments: &Arguments) -> Result<String, Problem>
     let unknown = "no failed run has this TEST and SEED: choose one from the list above";
     let (loss, run) = chosen.ok_or_else(|| Problem::Usage(unknown.to_owned()))?;
     let record = records::find(&out, &grade.name, run).filter(|_| run.mode == Mode::Os);
-    Ok(replay(course, loss, run, record.as_deref())?)
+    let confinement = Confinement::find(&arguments.sandbox, &out)?;
+    Ok(replay(course, loss, run, record.as_deref(), confinement)?)
 }
 
 impl Arguments {
@@ -111,11 +114,12 @@ fn replay(
     Loss { part, evidence }: &Loss,
     run: &FailedRun,
     record: Option<&Path>,
+    confinement: Confinement,
 ) -> Result<String, String> {
     // The recommended policy counts a hunt, and the tests beyond the course, in another part.
     let tested = course.test(&run.test).map_or(&part.part, |(tested, _)| &tested.name);
-    let mut rules = GradingRules::course_default(vec![tested.clone()]).validated(course)?;
-    rules.lone_servers = Some(evidence.lone_servers);
+    let mut rules = GradingRules::mit(vec![tested.clone()]).validated(course)?;
+    rules.lone_servers = evidence.lone_servers;
     rules.facts = evidence.facts;
     let handout = restricted_handout(course)?;
     let setup = Setup {
@@ -125,6 +129,7 @@ fn replay(
         handout: &handout,
         kit_hash: &kit_hash(&handout),
         profile: if evidence.optimized { Profile::Optimized } else { Profile::Unoptimized },
+        confinement,
     };
     if setup.kit_hash != evidence.kit {
         print_notice("the kit has changed since this grade, so the run may differ");
@@ -133,7 +138,7 @@ fn replay(
         print_notice("this run on real threads has no record, so its threads may run differently");
     }
     println!("Replaying {} with seed {}. TEST and SEED choose another run.", run.test, run.seed);
-    let tester = Tester::new(setup, &folder_of_worker(0), None)?;
+    let tester = Tester::new(setup, &folder_of_worker(None, 0), None)?;
     let sources = evidence.sources.iter().map(|(path, text)| (path.clone(), text.clone().into()));
     let (again, report) = tester.replay(&sources.collect(), run, record)?;
     println!("{}\n", escape_control_characters(&report));

@@ -3,6 +3,7 @@
 //! examples.
 
 pub mod recommended;
+pub mod seeds;
 mod text;
 
 use chrono::{DateTime, FixedOffset};
@@ -36,8 +37,9 @@ pub struct GradingRules {
     /// Whether students get the records of their failures on real threads.
     #[serde(default)]
     pub records: bool,
-    /// Whether a hunt may start a group of one server. By default, it may.
-    pub lone_servers: Option<bool>,
+    /// Whether a hunt may start a group of one server. The course never asks for that.
+    #[serde(default)]
+    pub lone_servers: bool,
     /// Which facts a solution must provide.
     #[serde(default)]
     pub facts: Facts,
@@ -54,9 +56,8 @@ pub struct GradingRules {
     /// Set for [the recommended policy](recommended), whose pieces have rules of their own.
     #[serde(skip)]
     pub recommended: Option<FirstSeeds>,
-    /// Whether a few failures of a statistical check cost nothing.
     #[serde(skip)]
-    pub excuses_chance: bool,
+    pub is_of_file: bool,
 }
 
 /// How passing runs become points.
@@ -102,22 +103,9 @@ impl Scoring {
 }
 
 impl GradingRules {
-    /// The course's own rules: one run of each test on real threads.
-    pub fn course_default(parts: Vec<String>) -> GradingRules {
+    /// MIT's policy: one run of each test on real threads.
+    pub fn mit(parts: Vec<String>) -> GradingRules {
         GradingRules { parts, runs: 1, ..GradingRules::default() }
-    }
-
-    /// The recommended policy. It gets its seeds once the folder of the grades is locked.
-    pub fn recommended(parts: Vec<String>, course: &Course) -> Result<GradingRules, String> {
-        let rules = GradingRules::course_default(parts).validated(course)?;
-        if let Some(extra) = rules.graded_parts(course).iter().find(|it| it.in_course() != it.name)
-        {
-            let (name, part) = (&extra.name, extra.in_course());
-            return Err(format!(
-                "the recommended policy includes {name} in {part}: name only {part}"
-            ));
-        }
-        Ok(GradingRules { recommended: Some(FirstSeeds::new()), ..rules })
     }
 
     /// Returns the groups of tests that decide a part's points, each with its rules.
@@ -147,7 +135,7 @@ impl GradingRules {
         let rules: GradingRules = toml::from_str(&text)
             .map_err(|error| text::explain(&text, &error))
             .map_err(about(file))?;
-        rules.validated(course).map_err(about(file))
+        GradingRules { is_of_file: true, ..rules }.validated(course).map_err(about(file))
     }
 
     /// Refuses rules that do not fit the course, or that are impossible.
@@ -247,7 +235,7 @@ impl GradingRules {
     pub fn run_batches(&self, parts: &[&Part]) -> Vec<String> {
         let all_must_pass = parts.iter().all(|part| self.scoring_for(part).above >= 1.0);
         let is_hunt = parts.iter().all(|part| part.is_hunt());
-        let alone = if is_hunt && self.lone_servers == Some(false) { " ALONE=off" } else { "" };
+        let alone = if is_hunt && !self.lone_servers { " ALONE=off" } else { "" };
         let facts = self.facts.word().map(|word| format!(" RULES={word}")).unwrap_or_default();
         let simulated = |seeds: Seeds| format!("MODE=sim SEEDS={seeds}{alone}{facts}");
         let mode = if self.processes { "MODE=process " } else { "" };

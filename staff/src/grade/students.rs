@@ -2,6 +2,7 @@
 //! and ids, and [`rows`] gives each student one row in the grades.
 
 pub mod clue;
+pub mod naming;
 pub mod people;
 pub mod roster;
 pub mod rows;

@@ -3,37 +3,46 @@
 mod classes;
 mod terms;
 
+use super::spreadsheet::Table;
 use super::{Arguments, grade};
 use crate::sample::Folder;
 use course::Course;
 use handout::problem::Problem;
-use serde_json::Value;
 use std::fs;
+use std::path::Path;
 use std::process::Command;
 
 #[test]
 fn a_mistyped_path_is_an_error_of_the_command() {
     let (paths, parts) = (vec!["../no such student".into()], vec![String::from("2A")]);
-    let arguments = Arguments { paths, parts, ..Arguments::default() };
+    let arguments = Arguments { paths, parts, out: Some("unused".into()), ..Arguments::default() };
     let problem = grade(&Course::load(), &arguments).expect_err("no submissions");
     assert!(matches!(problem, Problem::Usage(why) if why.starts_with("../no such student: ")));
 }
 
 #[test]
-fn the_script_for_gradescope_always_leaves_a_result() {
-    let page = fs::read_to_string(course::root().join("docs/grading.md")).expect("readable");
-    let script = page.split("```").find(|it| it.contains("DIRS=/autograder/submission"));
-    let script = script.and_then(|it| it.strip_prefix("bash")).expect("the page has the script");
-    let script = script.replace("/tmp/grades", "\"$TOP\"/out").replace("/autograder", "\"$TOP\"");
-    let graded = r#"mkdir "$TOP"/out/submission
-        echo '{"score": 7}' > "$TOP"/out/submission/results.json"#;
-    for (make, score) in [(graded, 7), ("false", 0)] {
-        let folder =
-            Folder::with(&["source/raftlab/a", "results/a", "out/submission/results.json"]);
+fn the_script_for_gradescope_passes_on_only_a_result_of_this_submission() {
+    let script = fs::read_to_string(course::root().join("staff/gradescope/run_autograder"));
+    let script = script.expect("readable").replace("/autograder/", "\"$TOP\"/");
+    let graded =
+        r#"mkdir "$TOP"/grades/submission; echo 7 > "$TOP"/grades/submission/results.json"#;
+    for (make, result) in [(graded, Some("7\n")), ("false", None)] {
+        let folder = Folder::with(&["results/results.json", "grades/submission/results.json"]);
         let mut bash = Command::new("bash");
         bash.args(["-c", &format!("make() {{ {make}; }}\n{script}")]).env("TOP", folder.at(""));
-        assert!(bash.output().expect("bash starts").status.success());
-        let result = fs::read(folder.at("results/results.json")).expect("there is a result");
-        assert_eq!(serde_json::from_slice::<Value>(&result).expect("JSON")["score"], score);
+        assert_eq!(bash.output().expect("bash starts").status.success(), result.is_some());
+        assert_eq!(fs::read_to_string(folder.at("results/results.json")).ok().as_deref(), result);
+    }
+}
+
+/// Writes each cell of a gradebook into a service's table. The first two columns identify a row.
+fn import(gradebook: &Path, service: &mut Table) {
+    let file = Table::read(gradebook).expect("a table");
+    for row in &file.rows {
+        let own = service.rows.iter_mut().find(|own| own[..2] == row[..2]).expect("a known row");
+        for (heading, cell) in file.headings.iter().zip(row) {
+            let column = service.headings.iter().position(|own| own == heading);
+            own[column.expect("a known column")].clone_from(cell);
+        }
     }
 }

@@ -19,18 +19,35 @@ fn office() -> Office {
 }
 
 #[test]
-fn a_changed_cell_is_listed_and_all_others_come_back() {
+fn the_file_has_no_other_grades_and_replaces_a_foreign_one_only_on_request() {
     let office = office();
-    let said = office.grade("--part=2A c --roster=r.csv", 0);
-    assert!(said.contains(r#"had: A (11) from 85.00 to 100 in "Lab 2A (70)". To keep"#), "{said}");
-    assert_eq!(notices(&said).len(), 1, "{said}");
-    let expected = ROSTER.replace("85.00", "100").replace("1,100.00", "1,100");
-    assert_eq!(office.read("out/gradebook.csv"), expected);
+    let head = "Student,ID,Section,Lab 2A (70)\n    Points Possible,,,100.00\n";
+    for _ in 0..2 {
+        let said = office.grade("--part=2A c --roster=r.csv", 0);
+        assert!(said.contains("stay as they are: A (11) (100 here), who keeps 85.00."), "{said}");
+        assert_eq!(office.read("out/gradebook.csv"), format!("{head}B,12,S,100\n"));
+    }
+    let said = office.grade("--part=2A --roster=r.csv --overwrite", 0);
+    assert!(said.contains(r#"had: A (11) from 85.00 to 100 in "Lab 2A (70)"."#), "{said}");
+    assert_eq!(office.read("out/gradebook.csv"), format!("{head}A,11,S,100\nB,12,S,100\n"));
 
     office.write("r.csv", "id,name,sum,points\n11,A,=D2,A-\n12,B,=D3,-\n");
-    let said = office.grade("--part=2A --roster=r.csv", 0);
-    assert!(said.contains(r#"had: A (11) from A- to 100 in "points". To keep"#), "{said}");
-    assert!(office.read("out/gradebook.csv").ends_with("11,A,=D2,100\n12,B,=D3,100\n"));
+    office.grade("--part=2A --roster=r.csv", 0);
+    assert!(office.read("out/gradebook.csv").ends_with("id,name,points\n11,A,A-\n12,B,100\n"));
+}
+
+#[test]
+fn a_grade_from_any_earlier_gradebook_is_replaced() {
+    let office = office();
+    office.grade("--part=2A c --roster=r.csv", 0);
+    for points in ["80", "70"] {
+        office.write(
+            "out/corrections.csv",
+            &format!("student,part,points,reason\n12,2A,{points},why"),
+        );
+        office.grade("--part=2A --roster=r.csv", 0);
+        assert!(office.read("out/gradebook.csv").ends_with(&format!("B,12,S,{points}\n")));
+    }
 }
 
 #[test]
@@ -58,12 +75,15 @@ fn an_outdated_gradebook_is_named_until_its_command_is_repeated() {
     for command in ["--part=2B c --roster=r.csv", "--part=2A"] {
         let said = office.grade(command, 0);
         assert!(said.contains("are not in gradebook.csv: 2A for A_11. "), "{said}");
-        assert!(said.contains("run `make grade OUT=out PARTS=2A ROSTER=r.csv`"), "{said}");
+        assert!(
+            said.contains("run `make grade OUT=out PARTS=2A RULES=mit ROSTER=r.csv`"),
+            "{said}"
+        );
         assert_eq!(said.contains("Import this command's file"), command.contains("roster"));
     }
-    let said = office.grade("--part=2A --roster=r.csv", 0);
+    let said = office.grade("--part=2A --roster=r.csv --overwrite", 0);
     assert!(!said.contains("have changed"), "{said}");
-    assert!(office.read("out/gradebook.csv").contains("appeal,80,"));
+    assert!(office.read("out/gradebook.csv").contains("A,11,S,80\n"));
 
     office.write("c/b_12_502_raft.zip/raft/src/lib.rs", "rejoin_2b=fail");
     assert!(office.grade("--part=2B c", 0).contains("gradebook.csv: 2B for B_12. "));
@@ -92,11 +112,11 @@ fn points_under_another_maximum_are_not_exported() {
     assert!(!office.at("out/gradebook.csv").exists());
     assert_eq!(office.read("out/gradebook.csv.~1~"), earlier);
 
-    let said = office.grade("--rules=fifty.toml c --student=11 --roster=r.csv", 64);
+    let said = office.grade("--rules=fifty.toml c/a_11_501_raft.zip --force --roster=r.csv", 64);
     assert!(said.contains("out of 100 for B_12."), "{said}");
     assert!(said.contains("for A_11 was made when the part had another maximum"), "{said}");
     office.grade("--rules=fifty.toml c --roster=r.csv", 0);
-    assert!(office.read("out/gradebook.csv").contains("=1+1,50,\n"));
+    assert!(office.read("out/gradebook.csv").contains("B,12,S,50\n"));
 }
 
 #[test]
@@ -143,7 +163,7 @@ fn a_correction_is_named_until_a_roster_shows_it() {
     let office = office();
     office.grade("--part=2A c --roster=r.csv", 0);
     office.write("out/corrections.csv", CORRECTION);
-    office.grade("--part=2A --roster=r.csv", 0);
+    office.grade("--part=2A --roster=r.csv --overwrite", 0);
     let notice = "the roster does not show the corrected points of 2A for A_11";
     office.write("section.csv", &ROSTER.replace("A,11,S,- see appeal,85.00,\n", ""));
     office.grade("--part=2B c/b_12_502_raft.zip --roster=section.csv", 0);

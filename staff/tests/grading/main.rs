@@ -6,10 +6,12 @@
 mod appeals;
 mod faults;
 mod gradebooks;
+mod jobs;
 mod matches;
-mod recommended;
+mod policies;
 mod reports;
 mod rosters;
+mod safety;
 mod saved;
 mod stored;
 
@@ -73,8 +75,17 @@ impl Office {
         self.read("builds").lines().count()
     }
 
+    /// Unless the arguments name a policy, each test runs once.
     fn command(&self, arguments: &str) -> Command {
-        self.staff(&format!("grade {arguments}"))
+        let policy = if arguments.contains("--rules") { "" } else { " --rules=mit" };
+        self.staff(&format!("grade {arguments}{policy} --sandbox=optional"))
+    }
+
+    /// Like [`Office::grade`], without a choice of the policy.
+    #[track_caller]
+    fn grade_by_default(&self, arguments: &str, exit_code: i32) -> String {
+        let mut staff = self.staff(&format!("grade {arguments} --out=out --sandbox=optional"));
+        expect_exit(&mut staff, exit_code)
     }
 
     fn staff(&self, arguments: &str) -> Command {

@@ -39,7 +39,8 @@ fn canvas_gets_its_gradebook_back() {
     let said = office.grade("--part=2A c --roster=r.csv --column=Elections", 0);
     assert!(said.contains("no listed student: amesal_99_503_raft."), "{said}");
     assert!(said.contains("stay as they are: Ames, Al (13), who keeps 7.00."), "{said}");
-    let expected = CANVAS.replace("al,A,,", "al,A,100,");
+    let expected = "Student,ID,SIS User ID,SIS Login ID,Section,Elections (70)\n\
+        ,,,,,Manual Posting\n    Points Possible,,,,,100.00\n\"Ames, Al\",11,0042,al,A,100\n";
     assert_eq!(office.read("out/gradebook.csv"), expected);
     assert_eq!(office.column("name"), ["Ames-Al_11", "Ames-Al_13", "Bo_12", "amesal_99"]);
     assert_eq!(office.column("reason"), ["", "2A: no upload", "", ""]);
@@ -49,7 +50,7 @@ fn canvas_gets_its_gradebook_back() {
     office.grade("--part=2B c", 0);
     let said = office.grade("--part=2B --roster=r.csv", 0);
     assert!(said.contains("up to 100 points, but the assignment's maximum is 50"), "{said}");
-    assert!(office.read("out/gradebook.csv").contains("al,A,,100,"));
+    assert!(office.read("out/gradebook.csv").contains("al,A,100\n"));
     assert_eq!(office.column("points"), ["200", "", "200", "200"]);
 }
 
@@ -229,7 +230,7 @@ fn canvas_finds_a_renamed_student_and_spares_another_assignment() {
         [("HW1", 64), ("Lab2B", 64), ("Lab 3", 64), ("Raft Lab2", 0), ("实验2A", 0)]
     {
         office.write("r.csv", &format!("Student,ID,Section,{title} (70)\nCy Dee,11,A,8"));
-        office.grade("--part=2A --roster=r.csv", exit_code);
+        office.grade("--part=2A --roster=r.csv --overwrite", exit_code);
     }
     assert!(office.read("out/gradebook.csv").ends_with("Cy Dee,11,A,100\n"));
 }

@@ -64,20 +64,6 @@ fn edited_files_are_kept() {
 }
 
 #[test]
-fn staff_learn_where_the_grades_are_and_what_deletes_them() {
-    let office = Office::with(&[]);
-    fs::create_dir(office.at("ann")).expect("writable");
-    let said = expect_exit(&mut office.command("--part=2A ann"), 0);
-    assert!(
-        said.contains("the grades are in target/grades, which `cargo clean` deletes"),
-        "{said}"
-    );
-    assert!(said.ends_with("1 submission graded: target/grades/grades.csv\n"), "{said}");
-    assert!(!office.grade("--part=2A ann", 0).contains("cargo clean"));
-    expect_exit(&mut office.command("--part=2A ann --out=target/course/tree"), 64);
-}
-
-#[test]
 fn the_rules_decide_who_gets_the_record_of_a_failure() {
     let office = Office::with(&[("ann", "re_election_2a=fail")]);
     let header = RecordHeader::new("re_election_2a", 417, &TestRequest::default());

@@ -32,7 +32,8 @@ fn a_term_keeps_its_rows_its_corrections_and_its_gradebook() {
     let office = office_with("39d43d2", "term");
     let mut staff = office.command("--rules=2a.toml --out=grades --roster=roster.csv");
     staff.arg("--column=Lab 2A");
-    assert_rewrites(&office, &mut staff, &["grades/grades.csv", "grades/gradebook.csv"]);
+    assert_rewrites(&office, &mut staff, &["grades/grades.csv"]);
+    assert!(office.read("grades/gradebook.csv").contains(",90\n"));
     assert!(office.read("grades/grades.csv").contains("\nLee-Bo_12,90,200,90,0,"));
 
     office.write("grades/corrections.csv", "student,part,points,change,reason\n");
@@ -105,4 +106,14 @@ fn a_term_by_the_recommended_policy_keeps_its_seeds_and_points_after_an_interrup
     assert!(!office.at("grades/.before.json").exists());
     let said = expect_exit(&mut office.staff("appeal --student=13 --out=grades --seed=1"), 64);
     assert!(said.contains("616760670324920849"), "{said}");
+}
+
+#[test]
+fn a_stored_term_continues_with_its_own_policy() {
+    for (commit, policy) in [("eeaa706", "mit"), ("46cd361", "recommended")] {
+        let office = office_with(commit, "term");
+        office.write("zoe/raft/src/lib.rs", "");
+        expect_exit(&mut office.staff("grade --part=2B zoe --out=grades --sandbox=optional"), 0);
+        assert_eq!(office.json("grades/zoe/grade.json")["parts"][0]["policy"]["name"], policy);
+    }
 }

@@ -2,7 +2,7 @@
 //! clerks retry at the next leader and after a restart; a new leader replaces commands while their
 //! clerks are waiting; clerks read from a disconnected leader; links fail in one direction.
 //!
-//! These tests earn no points. Every history is checked as in the graded tests.
+//! Every history is checked as in the graded tests.
 
 #![forbid(unsafe_code)]
 

@@ -1,6 +1,6 @@
 //! Beyond 3B: the beyond-3A scenarios with snapshots, and bugs that only snapshots reveal.
 //!
-//! These tests earn no points. Every history is checked as in the graded tests.
+//! Every history is checked as in the graded tests.
 
 #![forbid(unsafe_code)]
 

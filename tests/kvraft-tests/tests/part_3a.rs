@@ -219,7 +219,7 @@ fn unreliable() -> Scenario {
     Scenario { network_mode: NetworkMode::Unreliable, ..Scenario::default() }
 }
 
-/// A scenario that is generated from the seed (`make hunt-3A`). It earns no points.
+/// A scenario that is generated from the seed (`make hunt-3A`).
 #[test]
 fn hunt_3a() {
     graded(|| kvraft_tests::hunt("3A"));

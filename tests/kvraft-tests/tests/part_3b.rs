@@ -152,7 +152,7 @@ fn snapshotting() -> Cluster {
     Cluster::new(3, NetworkMode::Reliable, Some(MAX_RAFT_STATE))
 }
 
-/// A scenario that is generated from the seed (`make hunt-3B`). It earns no points.
+/// A scenario that is generated from the seed (`make hunt-3B`).
 #[test]
 fn hunt_3b() {
     graded(|| kvraft_tests::hunt("3B"));

@@ -194,7 +194,7 @@ fn persist_partition_unreliable_linearizable_4b() {
     });
 }
 
-/// A scenario that is generated from the seed (`make hunt-4B`). It earns no points.
+/// A scenario that is generated from the seed (`make hunt-4B`).
 #[test]
 fn hunt_4b() {
     graded(|| kvraft1_tests::hunt("4B"));

@@ -125,7 +125,7 @@ fn snapshot_unreliable_recover_concurrent_partition_linearizable_4c() {
     });
 }
 
-/// A scenario that is generated from the seed (`make hunt-4C`). It earns no points.
+/// A scenario that is generated from the seed (`make hunt-4C`).
 #[test]
 fn hunt_4c() {
     graded(|| kvraft1_tests::hunt("4C"));

@@ -48,7 +48,7 @@ fn many_clients_unreliable_2b() {
     graded(|| play(10, NetworkMode::Unreliable, User::compete));
 }
 
-/// A scenario that is generated from the seed (`make hunt-2B`). It earns no points.
+/// A scenario that is generated from the seed (`make hunt-2B`).
 #[test]
 fn hunt_2b() {
     graded(|| kvsrv1_tests::hunt("2B"));

@@ -82,7 +82,7 @@ fn many_elections_2a() {
     });
 }
 
-/// A scenario that is generated from the seed (`make hunt-2A`). It earns no points.
+/// A scenario that is generated from the seed (`make hunt-2A`).
 #[test]
 fn hunt_2a() {
     graded(|| raft_tests::hunt("2A"));

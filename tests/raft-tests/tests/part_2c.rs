@@ -330,7 +330,7 @@ fn a_moment() -> Duration {
     Duration::from_millis(random_range(0..end))
 }
 
-/// A scenario that is generated from the seed (`make hunt-2C`). It earns no points.
+/// A scenario that is generated from the seed (`make hunt-2C`).
 #[test]
 fn hunt_2c() {
     graded(|| raft_tests::hunt("2C"));

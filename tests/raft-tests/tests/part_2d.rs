@@ -144,7 +144,7 @@ fn some_commands() -> u64 {
     SNAPSHOT_INTERVAL / 2 + random_range(0..SNAPSHOT_INTERVAL)
 }
 
-/// A scenario that is generated from the seed (`make hunt-2D`). It earns no points.
+/// A scenario that is generated from the seed (`make hunt-2D`).
 #[test]
 fn hunt_2d() {
     graded(|| raft_tests::hunt("2D"));

@@ -221,7 +221,7 @@ fn submit_to_a_minority(replicas: &mut Replicas, others: usize) {
     pending.all_return(replicas, SOON, "all servers were connected again");
 }
 
-/// A scenario that is generated from the seed (`make hunt-3R`). It earns no points.
+/// A scenario that is generated from the seed (`make hunt-3R`).
 #[test]
 fn hunt_3r() {
     graded(rsm_tests::hunt);

@@ -2,7 +2,7 @@
 //! twice; leaders crash during a change; clients query a disconnected leader; histories are long;
 //! requests make no sense.
 //!
-//! These tests earn no points. Every configuration is checked as in the graded tests, and so is
+//! Every configuration is checked as in the graded tests, and so is
 //! every operation whose result the guide defines.
 
 #![forbid(unsafe_code)]

@@ -190,7 +190,7 @@ fn at_the_same_time(
     });
 }
 
-/// A scenario that is generated from the seed (`make hunt-4A`). It earns no points.
+/// A scenario that is generated from the seed (`make hunt-4A`).
 #[test]
 fn hunt_4a() {
     graded(shardctrler_tests::hunt);

@@ -4,7 +4,7 @@
 //! a deletion arrives after the shard has come back; a test runs for a long time; there is no group
 //! for a while; many changes follow each other quickly.
 //!
-//! These tests earn no points. Everything is checked as in the graded tests.
+//! Everything is checked as in the graded tests.
 
 #![forbid(unsafe_code)]
 

@@ -375,7 +375,7 @@ fn milliseconds(milliseconds: u64) -> Duration {
     Duration::from_millis(milliseconds)
 }
 
-/// A scenario that is generated from the seed (`make hunt-4B`). It earns no points.
+/// A scenario that is generated from the seed (`make hunt-4B`).
 #[test]
 fn hunt_4b() {
     graded(shardkv_tests::hunt);

@@ -73,7 +73,7 @@ fn cut_at_each_request_5b() {
     });
 }
 
-/// A scenario that is generated from the seed (`make hunt-5B`). It earns no points.
+/// A scenario that is generated from the seed (`make hunt-5B`).
 #[test]
 fn hunt_5b() {
     graded(|| shardkv1_tests::hunt("5B"));

@@ -196,7 +196,7 @@ fn late_controller(trouble: Trouble, rivals: &[fn(&mut Deployment)]) -> Scenario
     deployment.finish()
 }
 
-/// A scenario that is generated from the seed (`make hunt-5C`). It earns no points.
+/// A scenario that is generated from the seed (`make hunt-5C`).
 #[test]
 fn hunt_5c() {
     graded(|| shardkv1_tests::hunt("5C"));

@@ -49,7 +49,8 @@ pub fn compare_with_release(check: &CheckRun) -> Result<(), Problem> {
 
     // This submission has no sources, so nothing is compiled.
     write_file(&stored.join("zoe/notes.txt"), "")?;
-    passes(&["grade", &path("DIRS", "zoe"), "PARTS=3A", &path("OUT", "grades")], "graded")?;
+    let [upload, out] = [path("DIRS", "zoe"), path("OUT", "grades")];
+    passes(&["grade", &upload, "PARTS=3A", &out, "SANDBOX=optional"], "graded")?;
     require_text("grades.csv", &read_text(&stored.join("grades/grades.csv"))?, "\nalice,100,100,")?;
     // `make clean` would keep a folder with grades.
     Ok(remove(&stored)?)

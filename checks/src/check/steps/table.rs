@@ -3,8 +3,8 @@
 use super::Lane::{self, Alone, Copied, Grading, Handout, Oldest, Tree};
 use super::{Cases, Run, Step};
 use crate::check::{
-    answers, book, compatibility, editions, experiments, failure_path, grading, hunts, layouts,
-    learner_loop, learners, load, new_tree, originals, own_threads, packages, platforms,
+    answers, book, compatibility, editions, experiments, failure_path, gradescope, grading, hunts,
+    layouts, learner_loop, learners, load, new_tree, originals, own_threads, packages, platforms,
     published_rafts, quiet, races, real_files, records, reference, rewrite, samples, second_look,
     sources, stand_ins, stored_reports, systems, test_programs, tree_layouts, upgrades, valgrind,
 };
@@ -94,9 +94,12 @@ pub const STEPS: &[Step] = described! {
     /// A small class is graded in the sandbox, two submissions at a time. `make appeal` replays
     /// failed runs, also those of earlier releases.
     gate("workers", Grading, 30, grading::grade_with_two_workers),
-    /// A small class is graded with the optimized build, without the sandbox, and by the scripts
-    /// for Gradescope. Under the recommended policy, the bug of figure 8 loses points.
+    /// A small class is graded with the optimized build, without the sandbox, and in two jobs. By
+    /// default, the bug of figure 8 and a race lose points, and the feedback names them.
     check_all("grading", Grading, 170, grading::grade_sample_class),
+    /// The scripts for Gradescope grade as a user who can reach neither the solutions, the seeds
+    /// nor the results. This needs root.
+    check_all("gradescope", Grading, 600, gradescope::check),
     /// The kit works with both layouts of Cargo's build folder.
     check_all("layouts", Grading, 460, layouts::check_both_layouts),
     /// Grading works in the edition of 2026.

@@ -40,13 +40,31 @@ fn every_switch_follows_one_rule() {
 #[test]
 fn only_the_settings_of_2026_6_count_in_the_environment() {
     let released = "ALONE BACKEND BARE BUG CHECK CHOICES CLIENT CLOCK COURSE DEADLINE DIR DIRS \
-        EDITION EVENTS FILE FILES FIRST FOLLOW FOR FRESH FROM FULL GIT HISTORIES JOBS JSON KEEP \
+        EDITION EVENTS FILE FILES FIRST FOLLOW FOR FROM FULL GIT HISTORIES JOBS JSON KEEP \
         KEPT KEY LATE LEVEL LOG MODE N NAMES NETWORK OPTIMIZED OUT PARTS PCT POS PREEMPT RECORD \
         REORDER REPORTS RESUME RULES RUN RUNS SEED SEEDS SERVERS SHARD SLOW SPARE STEPS SURW TEST \
-        THROUGH TO TOPICS";
+        TO TOPICS";
     let inherited = settings::rows().filter(|row| row.inherited != Inherited::Never);
     let names: std::collections::BTreeSet<&str> = inherited.flat_map(Row::names).collect();
     assert_eq!(names, released.split(' ').collect());
+}
+
+#[test]
+fn a_risky_setting_counts_only_on_the_command_line() {
+    for (target, name, value) in [
+        ("cluster", "FRESH", "1"),
+        ("handout", "THROUGH", "2D"),
+        ("sim-2A", "NETWORK", "reliable"),
+        ("sim-2A", "LATE", "off"),
+        ("test-2A", "RULES", "optional"),
+        ("grade", "RULES", "mit"),
+        ("grade", "SANDBOX", "optional"),
+        ("grade", "OVERWRITE", "1"),
+    ] {
+        let counts = |call: Call| !call.values.is_empty() || call.variable(name).is_some();
+        assert_eq!(given(target, name, value).map(counts), Ok(true), "{name}");
+        assert_eq!(read(&["make", target], name, value).map(counts), Ok(false), "{name}");
+    }
 }
 
 #[test]

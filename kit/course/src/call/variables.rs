@@ -47,6 +47,11 @@ impl Call {
         for name in given.into_iter().chain(others) {
             if row.is_for_words && !self.words.is_empty() {
                 self.leave_out(name)?;
+            } else if row.is_risky && self.target.is_some() && !self.is_given(name) {
+                if self.variables.remove(name).is_some() {
+                    let why = "it counts only on the command line";
+                    eprintln!("NOTICE: {name} in the environment is ignored; {why}");
+                }
             } else if self.last(row).is_none() && (is_inherited || self.is_given(name)) {
                 self.take(row, name)?;
             } else {

@@ -24,6 +24,9 @@ pub struct Row {
     pub(crate) commands: &'static str,
     pub(crate) commands_of_flags: &'static str,
     pub(crate) inherited: Inherited,
+    /// Whether it deletes data, hands out solutions or weakens a test. A forgotten `export` must not
+    /// do that, so with make's words it counts only on the command line.
+    pub(crate) is_risky: bool,
     /// Whether the value stands for the words after the command.
     pub(crate) is_for_words: bool,
     pub(crate) read: fn(&OsStr) -> Result<Box<dyn Any>, Invalid>,
@@ -69,6 +72,7 @@ pub(super) const fn row(names: &'static str, flags: &'static str, commands: &'st
         commands,
         commands_of_flags: commands,
         inherited: Inherited::Never,
+        is_risky: false,
         is_for_words: false,
         read: |_| unreachable!("the table gives each row its reader"),
     }
@@ -81,6 +85,10 @@ impl Row {
 
     pub(super) const fn always_inherited(self) -> Row {
         Row { inherited: Inherited::Always, ..self }
+    }
+
+    pub(super) const fn risky(self) -> Row {
+        Row { is_risky: true, ..self }
     }
 
     pub(super) const fn for_words(self) -> Row {

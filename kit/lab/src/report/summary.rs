@@ -5,7 +5,7 @@ use crate::report::color::Colors;
 use crate::run::results::{Results, Score, TestResults};
 use crate::select::SelectedTest;
 use crate::text::{counted, printable};
-use course::{Course, MAKE, NoteId, Part, RunVerdict, SortedMap};
+use course::{Course, MAKE, NoteId, Part, RunVerdict, SortedMap, format_points};
 use std::fmt::Write;
 use std::time::Duration;
 
@@ -60,38 +60,47 @@ pub fn notes_of_passed_runs(results: &Results) -> String {
 }
 
 /// Returns the tests and points of each part, one per line. If there are several parts, the last
-/// line is the total.
-pub fn points_table(results: &Results) -> String {
-    let parts = results.by_part();
-    let widest =
-        |length: fn(&Part) -> usize| parts.iter().map(|(part, _)| length(part)).max().unwrap_or(0);
+/// line is the total. `worth` returns the points of a part.
+pub fn points_table(results: &Results, worth: impl Fn(&Part) -> f64) -> String {
+    let widest = |length: fn(&Part) -> usize| {
+        results.parts().map(|(part, _)| length(part)).max().unwrap_or(0)
+    };
     let names = widest(|part| part.name.len());
     let titles = widest(|part| part.title.chars().count());
+    let line = |label: String, tests| points_line(&label, tests, results.runs_per_test(), &worth);
     let mut text = String::new();
-    for ((part, score), (_, tests)) in parts.iter().zip(results.parts()) {
-        let label = format!("{:<names$}  {:<titles$}", part.name, part.title);
-        let is_stopped =
-            |test: &TestResults| test.verdict(results.runs_per_test()) == RunVerdict::Stopped;
-        text += &points_line(&label, score, tests.iter().any(is_stopped));
+    for (part, tests) in results.parts() {
+        text += &line(format!("{:<names$}  {:<titles$}", part.name, part.title), tests);
     }
-    if parts.len() > 1 {
-        let label = format!("{:<width$}", "total", width = names + 2 + titles);
-        let is_stopped = results.tests_with(RunVerdict::Stopped) > 0;
-        text += &points_line(&label, &results.total_score(), is_stopped);
+    if results.parts().count() > 1 {
+        text += &line(format!("{:<width$}", "total", width = names + 2 + titles), &results.tests);
     }
     text
 }
 
 /// If tests were stopped, the line has no points, because they would look like lost points.
-fn points_line(label: &str, score: &Score, is_stopped: bool) -> String {
-    let Score { tests, passed, points, points_possible } = score;
-    let tests = format!("{passed}/{tests}");
-    let points = match points_possible {
-        _ if is_stopped => String::from("not finished"),
-        0 => String::from("no points"),
-        _ => format!("{points}/{points_possible} points"),
+fn points_line(
+    label: &str,
+    tests: &[TestResults],
+    runs: u32,
+    worth: impl Fn(&Part) -> f64,
+) -> String {
+    let with = |verdict| tests.iter().filter(move |test| test.verdict(runs) == verdict);
+    let of_test = |test: &TestResults| {
+        let SelectedTest { part, test } = test.selected();
+        worth(part) * part.share_of(test)
     };
-    format!("{label}  {tests:>5} tests  {points:>14}\n")
+    let earned = format_points(with(RunVerdict::Pass).map(of_test).sum());
+    let possible: f64 = tests.iter().map(of_test).sum();
+    let points = if with(RunVerdict::Stopped).next().is_some() {
+        String::from("not finished")
+    } else if possible == 0.0 {
+        String::from("no points")
+    } else {
+        format!("{earned}/{} points", format_points(possible))
+    };
+    let passed = format!("{}/{}", with(RunVerdict::Pass).count(), tests.len());
+    format!("{label}  {passed:>5} tests  {points:>14}\n")
 }
 
 /// Returns the result in one line. `invalid_files` is the number of scenario files that should have

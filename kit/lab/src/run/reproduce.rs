@@ -3,7 +3,8 @@
 use crate::run::artifacts::{CHOICES_FILE, REPORT_FILE};
 use crate::select::SelectedTest;
 use crate::text::typed;
-use course::{MAKE, Run, RunVerdict, TestRequest, edition};
+use course::{Call, MAKE, Run, RunVerdict, TestRequest, edition};
+use std::env;
 
 const REPLAY: &str = "replay";
 
@@ -67,7 +68,10 @@ pub fn command_to_shrink(selected: &SelectedTest, run: &Run) -> Option<String> {
 
 /// Returns the simulation settings that the user set, each after a space.
 pub fn seed_settings() -> String {
-    let by_hand = TestRequest::from_environment().unwrap_or_else(|unreadable| *unreadable.rest);
+    let words = Vec::from_iter(env::args_os().skip(1));
+    let variable = |name: &str| env::var_os(name).filter(|_| !Call::ignores(&words, name));
+    let by_hand =
+        TestRequest::from_variables(variable).unwrap_or_else(|unreadable| *unreadable.rest);
     by_hand
         .seed_affecting_variables()
         .map(|(name, value)| format!(" {name}={}", value.to_string_lossy()))

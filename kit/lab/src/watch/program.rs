@@ -1,7 +1,7 @@
 //! The program that the watch starts for each save and key, which is the runner itself.
 
 use crate::language::say;
-use course::{MAKE, root};
+use course::{Call, MAKE, Make, root};
 use restrictions::Originals;
 use std::path::PathBuf;
 use std::process::Command;
@@ -45,7 +45,13 @@ impl Program {
         } else if Originals::read(root()).hashes != self.kit {
             say!("the kit was upgraded", "工具包被升级了")
         } else {
-            return Ok(Command::new(&self.file));
+            // The program gets flags, with which it would obey the whole environment.
+            let words = Vec::from_iter(env::args_os().skip(1));
+            let mut command = Command::new(&self.file);
+            for name in Make::settings().filter(|name| Call::ignores(&words, name)) {
+                command.env_remove(name);
+            }
+            return Ok(command);
         };
         Err(say!(
             "{what} while the watch was running: start {MAKE} watch again",

@@ -1,11 +1,11 @@
 //! The table of a class, which only the staff read.
 
 use crate::grade::results::corrections::Corrections;
-use crate::grade::results::formats::format_points;
 use crate::grade::results::sheet::{Grade, NO_UPLOAD, PartGrade};
 use crate::grade::spreadsheet::Table;
 use crate::grade::uploads::files::name_without_archive_ending;
 use course::Course;
+use course::format_points;
 
 type Detail = fn(&Grade, &PartGrade) -> Option<String>;
 

@@ -4,12 +4,12 @@
 mod notices;
 
 use crate::grade::results::exports::{Exports, Points, Settings, points_of};
-use crate::grade::results::formats::format_points;
 use crate::grade::results::gradebook::{Column, GRADEBOOK_FILE, Gradebook};
 use crate::grade::results::sheet::{Grade, NO_UPLOAD};
 use crate::grade::results::tables::Tables;
 use crate::grade::spreadsheet::number;
 use course::Part;
+use course::format_points;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Canvas's mark for a student who is excused from an assignment.
@@ -44,6 +44,8 @@ enum Kept {
     /// Has the reason why the points are not known.
     Unknown(String),
     Excused,
+    /// The roster has a grade that did not come from this folder. Has the saved points.
+    Foreign(String),
 }
 
 #[derive(Default)]
@@ -78,7 +80,11 @@ pub fn compare<'c>(
     if let Some(gradebook) = &tables.gradebook {
         for (student, grade) in tables.listed_grades(after).into_iter().enumerate() {
             for column in &gradebook.columns {
-                comparison.add_cell(gradebook, student, grade, column);
+                let written = exports.written(&column.parts, &grade.name);
+                let may_replace = |cell: &str| {
+                    tables.overwrites || written.iter().any(|ours| number(ours) == number(cell))
+                };
+                comparison.add_cell(gradebook, student, grade, column, may_replace);
             }
             for part in tables.parts {
                 comparison.check_maximum(grade, part, tables.rules.points_for(part));
@@ -123,6 +129,7 @@ impl<'c> Comparison<'c> {
         student: usize,
         grade: &Grade,
         column: &'c Column,
+        may_replace: impl Fn(&str) -> bool,
     ) {
         let before = gradebook.cell(student, column.position);
         let mut sum = Some(0.0);
@@ -140,9 +147,14 @@ impl<'c> Comparison<'c> {
                 }
             }
         }
-        if let Some(sum) = sum {
-            let points = format_points(sum);
-            self.filled.push(FilledCell { student, column: column.position, before, points });
+        let Some(points) = sum.map(format_points) else { return };
+        let cell = FilledCell { student, column: column.position, before, points };
+        if cell.replaces_a_grade() && !may_replace(before) {
+            let cells = self.kept.entry((Kept::Foreign(cell.points), student)).or_default();
+            cells.parts.extend(column.parts.iter().map(|part| part.name.as_str()));
+            cells.grades.insert(column.position, before);
+        } else {
+            self.filled.push(cell);
         }
     }
 

@@ -1,13 +1,14 @@
 //! Remembers which points of each part went into a gradebook, and with which command. A later
 //! command can then tell that a gradebook is outdated.
 
-use crate::grade::results::formats::format_points;
 use crate::grade::results::sheet::Grade;
-use course::DEFAULT_EDITION;
+use crate::grade::spreadsheet::number;
+use course::format_points;
+use course::{DEFAULT_EDITION, Part};
 use handout::files::replace_file;
 use labos::shell::quoted;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 
@@ -39,6 +40,10 @@ pub struct Export {
     /// The cells that a correction has changed, and that no roster has shown yet.
     #[serde(default, skip_serializing_if = "Points::is_empty")]
     pub awaited: Points,
+    /// Each number that a gradebook has had in a row's cell. Any of these files may be the one that
+    /// the staff have imported.
+    #[serde(default)]
+    pub written: BTreeMap<String, BTreeSet<String>>,
 }
 
 /// What a later command recognizes a column by.
@@ -66,6 +71,16 @@ impl Exports {
             export.column = heading.map(|heading| ColumnName { heading, participants: Vec::new() });
         }
         exports
+    }
+
+    /// Returns the numbers that gradebooks have had for these parts, in the cell of a row.
+    pub fn written(&self, parts: &[&Part], row: &str) -> BTreeSet<String> {
+        let exports = Vec::from_iter(parts.iter().filter_map(|part| self.parts.get(&part.name)));
+        let written = exports.iter().filter_map(|export| export.written.get(row)).flatten();
+        // A record of 2027.1 or earlier has only the points of its last gradebook.
+        let last = exports.iter().map(|export| number(export.points.get(row)?));
+        let last = last.sum::<Option<f64>>().filter(|_| !exports.is_empty());
+        written.cloned().chain(last.map(format_points)).collect()
     }
 
     pub fn save(mut self, out: &Path) -> Result<(), String> {

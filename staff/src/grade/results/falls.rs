@@ -1,9 +1,9 @@
 //! Tells the staff of every saved grade that falls.
 
 use crate::grade::notice_of_list;
-use crate::grade::results::formats::format_points;
 use crate::grade::results::sheet::{Grade, PartGrade};
 use crate::grade::uploads::origin::Origin;
+use course::format_points;
 use handout::files::{about, replace_file};
 use serde::{Deserialize, Serialize};
 use std::fs;

@@ -1,8 +1,8 @@
 //! Formats a grade for its student and for other programs: a Markdown page, JUnit XML, and the
-//! results that Gradescope and GitHub's reporter expect.
+//! results that Gradescope expects.
 
 use crate::grade::results::sheet::{Grade, PartGrade, TestGrade};
-use base64::prelude::{BASE64_STANDARD, Engine};
+use course::format_points;
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 use serde_json::{Value, json};
 use std::fmt::Write;
@@ -146,34 +146,6 @@ pub fn to_gradescope(grade: &Grade) -> Value {
     })
 }
 
-/// The `result` for GitHub's action `autograding-grading-reporter`, which adds up the scores.
-pub fn to_classroom(grade: &Grade) -> String {
-    let status = |score: Option<f64>, has_passed| match score {
-        None => "error",
-        Some(_) if has_passed => "pass",
-        Some(_) => "fail",
-    };
-    let test = |entry: ScoreEntry| {
-        json!({
-            "name": entry.name,
-            "status": status(entry.score, entry.passed),
-            "score": entry.score,
-            "message": entry.explanation,
-            "test_code": "",
-            "filename": "",
-            "line_no": 0,
-            "duration": 0,
-        })
-    };
-    let result = json!({
-        "version": 1,
-        "status": status(grade.score, grade.parts.iter().all(PartGrade::has_passed)),
-        "max_score": grade.possible,
-        "tests": score_entries(grade).map(test).collect::<Vec<_>>(),
-    });
-    BASE64_STANDARD.encode(result.to_string())
-}
-
 /// A test, or a part that counts as a whole.
 struct ScoreEntry {
     name: String,
@@ -248,12 +220,6 @@ fn explain_test(part: &PartGrade, test: &TestGrade) -> String {
 fn format_score(score: Option<f64>, possible: f64) -> String {
     let Some(score) = score else { return String::from("not graded") };
     format!("{} of {} points", format_points(score), format_points(possible))
-}
-
-/// Formats points without trailing zeros.
-pub fn format_points(points: f64) -> String {
-    let text = format!("{points:.2}");
-    text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 
 fn escape_table_cell(text: &str) -> String {

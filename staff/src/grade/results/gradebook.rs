@@ -4,11 +4,12 @@ mod guard;
 
 use crate::grade::names::{letters, words};
 use crate::grade::results::comparison::FilledCell;
-use crate::grade::results::formats::format_points;
 use crate::grade::spreadsheet::{BYTE_ORDER_MARK, Table, number};
 use crate::grade::students::roster::{POINTS_POSSIBLE, Roster};
 use crate::grade::uploads::upload_names::{Service, is_number};
 use course::Part;
+use course::format_points;
+use std::collections::BTreeSet;
 
 pub const GRADEBOOK_FILE: &str = "gradebook.csv";
 
@@ -126,7 +127,8 @@ impl<'g> Gradebook<'g> {
         }
     }
 
-    /// Returns the file. All other cells stay as they are, because no text of an upload gets here.
+    /// Returns the file. An import writes every cell, and would undo what has changed since the
+    /// export. So the file has no other grades, and for a service no row without new points.
     pub fn filled(&self, cells: &[FilledCell]) -> Result<String, String> {
         let mut table = self.table.clone();
         let is_plain = !self.is_of_service();
@@ -137,9 +139,33 @@ impl<'g> Gradebook<'g> {
         for FilledCell { student, column, points, .. } in cells {
             table.rows[self.roster.rows[*student]][*column] = points.replace('.', decimal_mark);
         }
+        let mut unfilled = BTreeSet::from_iter(&self.roster.rows);
+        cells.iter().for_each(|cell| _ = unfilled.remove(&self.roster.rows[cell.student]));
+        keep_positions(&mut table.rows, |row| is_plain || !unfilled.contains(&row));
+        let is_imported = Vec::from_iter((0..table.headings.len()).map(|it| self.is_imported(it)));
+        for row in table.rows.iter_mut().chain([&mut table.headings]) {
+            keep_positions(row, |column| is_imported[column]);
+        }
         // Canvas would read the mark as part of the first heading.
         Ok(format!("{}{}", if is_plain { BYTE_ORDER_MARK } else { "" }, table.to_csv()?))
     }
+
+    fn is_imported(&self, column: usize) -> bool {
+        let is_needed = match self.roster.service {
+            // Canvas recognizes the file by all its columns up to this one.
+            Some(Service::Canvas) => Some(column) <= self.table.column(&["Section"]),
+            // Moodle needs the time of each grade, whose heading depends on the language. Its
+            // worksheet has no other assignment.
+            Some(_) => true,
+            None => self.roster.identifying_columns.contains(&column),
+        };
+        is_needed || self.columns.iter().any(|graded| graded.position == column)
+    }
+}
+
+fn keep_positions<T>(items: &mut Vec<T>, stays: impl Fn(usize) -> bool) {
+    let mut positions = 0..;
+    items.retain(|_| positions.next().is_some_and(&stays));
 }
 
 fn joined(parts: &[&Part]) -> String {

@@ -105,7 +105,6 @@ pub fn save_grade(folder: &Path, latest: &Grade, whole: &Grade) -> Result<Vec<Pa
     files.write("grade.md", formats::to_markdown(whole))?;
     files.write("junit.xml", formats::to_junit(latest)?)?;
     files.write("results.json", pretty(&formats::to_gradescope(latest)))?;
-    files.write("classroom.txt", formats::to_classroom(latest))?;
     Ok(files.copies)
 }
 
@@ -119,7 +118,7 @@ mod tests {
     use course::Course;
 
     fn grade(name: &str, part: &str) -> Grade {
-        let rules = GradingRules::course_default(vec![part.to_owned()]);
+        let rules = GradingRules::mit(vec![part.to_owned()]);
         let reason = NoResults::Refused(String::from("it has no sources"));
         Grade::not_run(name, &Course::load(), &rules, reason)
     }

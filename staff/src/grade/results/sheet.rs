@@ -4,6 +4,7 @@
 mod merge;
 mod unknown;
 
+use crate::grade::policy::Policy;
 use crate::grade::rules::{GradingRules, ScoringUnit};
 use crate::grade::sanitize::{self, escape_control_characters, mask_seeds};
 use crate::grade::students::people::Person;
@@ -32,7 +33,7 @@ pub struct Grade {
     /// Why the submission was not run, if it was not.
     pub reason: Option<String>,
     pub parts: Vec<PartGrade>,
-    /// Whether the submission could not be graded because of the form of the upload.
+    /// Whether the submission could not be graded only because of the form of the upload.
     #[serde(skip)]
     pub needs_review: bool,
     /// How many of this command's runs a busy machine has disturbed.
@@ -47,6 +48,8 @@ pub struct PartGrade {
     /// A hash of everything that the points depend on. The same key means the same points.
     #[serde(default)]
     pub key: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub policy: Option<Policy>,
     /// `None` if the part could not be graded.
     pub score: Option<f64>,
     /// The points that this part had before it was graded with another key.
@@ -114,6 +117,8 @@ pub enum NoResults {
     NotCompiled { reason: String, output: String },
     /// Nothing shows that the submission is at fault, so its points are unknown.
     NotGraded(String),
+    /// Like `NotGraded`, but the cause is the form of the upload, which the student can correct.
+    NeedsReview(String),
 }
 
 impl Grade {
@@ -130,14 +135,18 @@ impl Grade {
         rules: &GradingRules,
         found: impl Fn(&Part) -> &'f PartResults,
     ) -> Grade {
-        let graded = rules.graded_parts(course).into_iter();
-        let of_part = |part| {
+        let graded = rules.graded_parts(course);
+        let of_part = |&part| {
             let pieces = rules.pieces(course, part).into_iter();
             let pieces = pieces.map(|(piece, rules)| PartGrade::new(piece, &rules, found(piece)));
             pieces.reduce(PartGrade::joined_with)
         };
-        let grade = Grade::of_parts(name, graded.filter_map(of_part).collect());
-        Grade { reason: grade.common_reason().filter(|_| grade.score.is_none()), ..grade }
+        let grade = Grade::of_parts(name, graded.iter().filter_map(of_part).collect());
+        let mut unknown = graded.iter().zip(&grade.parts).filter(|(_, it)| it.score.is_none());
+        let needs_review = grade.score.is_none()
+            && unknown.all(|(part, _)| matches!(found(part), Err(NoResults::NeedsReview(_))));
+        let reason = grade.common_reason().filter(|_| grade.score.is_none());
+        Grade { reason, needs_review, ..grade }
     }
 
     /// Returns the grade that is the sum of these parts, without a key or a reason.
@@ -221,20 +230,18 @@ impl PartGrade {
             Err(NoResults::Refused(reason) | NoResults::NotCompiled { reason, .. }) => {
                 (&[][..], Some(escape_control_characters(reason)))
             }
-            Err(NoResults::NotGraded(why)) => return PartGrade::not_graded(part, rules, why),
+            Err(NoResults::NotGraded(why) | NoResults::NeedsReview(why)) => {
+                return PartGrade::not_graded(part, rules, why);
+            }
         };
         let score = rules.scoring_for(part);
         let possible = rules.points_for(part);
         let mut tests: Vec<TestGrade> =
             part.tests.iter().map(|test| TestGrade::new(part, test, rules, found)).collect();
-        let share_of = |test: &Test| match part.points() {
-            0 => 1.0 / part.tests.len() as f64,
-            points => f64::from(test.points) / f64::from(points),
-        };
         if score.each == ScoringUnit::Test {
             for (grade, test) in tests.iter_mut().zip(&part.tests) {
                 let share = |results: &Results| pass_rate(&passed_by_run(results, test), results);
-                grade.possible = possible * share_of(test);
+                grade.possible = possible * part.share_of(test);
                 grade.score =
                     grade.possible * score.share_of_points(lowest_rate(found.iter().map(share)));
             }
@@ -288,6 +295,7 @@ impl PartGrade {
             part: part.name.clone(),
             title: part.title.clone(),
             key: String::new(),
+            policy: None,
             score: None,
             earlier_score: None,
             possible: rules.points_for(part),

@@ -32,6 +32,8 @@ pub struct Tables<'t> {
     pub listed: &'t [Row],
     /// The settings with which this command writes its gradebook.
     pub settings: Settings,
+    /// Whether the gradebook replaces grades that did not come from this folder.
+    pub overwrites: bool,
     pub baseline: &'t Baseline,
 }
 
@@ -122,6 +124,12 @@ impl Tables<'_> {
             for earlier in exports.parts.values_mut() {
                 earlier.column.take_if(|it| gradebook.find_column(it) == Some(column.position));
             }
+            let of_row = |row: &String| (row.clone(), exports.written(&column.parts, row));
+            let mut written = BTreeMap::from_iter(after.iter().map(|grade| of_row(&grade.name)));
+            for cell in comparison.filled.iter().filter(|cell| cell.column == column.position) {
+                let row = self.listed[cell.student].name.clone();
+                written.entry(row).or_default().insert(cell.points.clone());
+            }
             for part in &column.parts {
                 let awaited = exports.parts.remove(&part.name).unwrap_or_default().awaited;
                 let is_corrected = |row: &String| {
@@ -139,6 +147,7 @@ impl Tables<'_> {
                     points: points_of(&part.name, after),
                     column: name.clone(),
                     awaited: cells.filter(|(row, _)| is_corrected(row)).collect(),
+                    written: written.clone(),
                 };
                 exports.parts.insert(part.name.clone(), export);
             }

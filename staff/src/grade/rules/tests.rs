@@ -106,14 +106,17 @@ fn a_hunt_is_graded_by_its_own_number_of_scenarios() {
     let both = "parts = [\"2\", \"hunt-2B\"]\nruns = 2\nprocesses = true\nseeds = \"70..80\"\n";
     assert_eq!(
         batches(&format!("{both}[part.hunt-2B]\npoints = 10\nscenarios = 500")),
-        ["MODE=sim SEEDS=70..95", "MODE=sim SEEDS=95..570"]
+        ["MODE=sim SEEDS=70..95 ALONE=off", "MODE=sim SEEDS=95..570 ALONE=off"]
     );
     let shipped = include_str!("../../../grade/with-hunts.toml");
     let rules = read(shipped).expect("the shipped rules are valid");
     let of_2d = rules.run_batches(&course.parts_named("hunt-2D"));
     assert_eq!(of_2d[1], "MODE=sim SEEDS=100..2000 ALONE=off");
     assert_eq!(rules.run_batches(&course.parts_named("2D")), ["RUNS=1"]);
-    assert_eq!(batches("parts = [\"hunt-2\"]\n[score]\nabove = 0.9"), ["MODE=sim SEEDS=0..100"]);
+    assert_eq!(
+        batches("parts = [\"hunt-2\"]\nlone_servers = true\n[score]\nabove = 0.9"),
+        ["MODE=sim SEEDS=0..100"]
+    );
     let refused = read(format!("{both}[part.2B]\nscenarios = 5")).expect_err("2B is not a hunt");
     assert!(refused.contains("[part.2B] has `scenarios`, but only a hunt plays any"), "{refused}");
 }
@@ -175,7 +178,8 @@ fn the_recommended_policy_keeps_the_maximum_of_each_part_of_each_edition() {
     for edition in course::Edition::all(course::root()).expect("the editions are valid") {
         let course = &edition.course;
         for part in course.parts.iter().filter(|part| part.in_course() == part.name) {
-            let rules = GradingRules::recommended(vec![part.name.clone()], course).expect("valid");
+            let rules = GradingRules::mit(vec![part.name.clone()]);
+            let rules = GradingRules { recommended: Some(Default::default()), ..rules };
             let pieces = rules.all_pieces(course);
             let sum: f64 = pieces.iter().map(|(piece, rules)| rules.points_for(piece)).sum();
             assert_eq!(sum, f64::from(part.points()), "{}", part.name);

@@ -5,17 +5,64 @@ use crate::grade::testing::compile_errors::{headline, is_in_submission};
 use crate::isolation::cargo_home;
 use crate::toolchain;
 use handout::tree::Tree;
+use proc_macro2::TokenTree;
 use serde_json::Value;
 use std::path::{Component, Path};
 
-/// With these macros, a message may contain any file that the compiler can read.
-const READING_MACROS: [&str; 2] = ["include_str", "include_bytes"];
+/// These macros read any file.
+const READING_MACROS: [&str; 3] = ["include", "include_bytes", "include_str"];
 
-/// Takes Cargo's JSON messages. Returns an empty text if only the first line may be shown.
-pub fn for_student(errors: &[Value], sources: &Tree) -> String {
-    if sources.values().any(|source| reads_files(source)) {
-        return String::new();
+/// Says why a student gets no word of the compiler, if the sources may make it read another file.
+/// Any message could then contain that file's text, even its first line.
+///
+/// Without procedural macros, code cannot make up a name. So a source has to spell out one of the
+/// reading macros, or the attribute `path`. Only `macro_rules!` can assemble that attribute from
+/// tokens that do not look like one.
+pub fn why_withheld(sources: &Tree) -> Option<String> {
+    let has_macros =
+        sources.values().any(|text| String::from_utf8_lossy(text).contains("macro_rules"));
+    sources.iter().find_map(|(path, text)| {
+        let word = reading_word(text, has_macros)?;
+        let path = path.display();
+        Some(format!(
+            "the compiler's message is left out, because `{word}` in {path} may read files"
+        ))
+    })
+}
+
+fn reading_word(source: &[u8], has_macros: bool) -> Option<&'static str> {
+    let Ok(file) = restrictions::tokens(source) else {
+        let text = String::from_utf8_lossy(source);
+        return ["include", "path"].into_iter().find(|word| text.contains(word));
+    };
+    let mut open = vec![(file, has_macros)];
+    while let Some((stream, may_be_attribute)) = open.pop() {
+        let mut follows_hash = false;
+        for token in stream {
+            match &token {
+                TokenTree::Group(group) => {
+                    open.push((group.stream(), may_be_attribute || follows_hash))
+                }
+                TokenTree::Ident(name) => {
+                    let mut words =
+                        READING_MACROS.into_iter().chain(may_be_attribute.then_some("path"));
+                    let name = name.to_string();
+                    if let Some(word) = words.find(|word| name.trim_start_matches("r#") == *word) {
+                        return Some(word);
+                    }
+                }
+                _ => {}
+            }
+            // The sign `!` of an inner attribute stands between the hash and the brackets.
+            let is = |sign| matches!(&token, TokenTree::Punct(it) if it.as_char() == sign);
+            follows_hash = is('#') || follows_hash && is('!');
+        }
     }
+    None
+}
+
+/// Takes Cargo's JSON messages.
+pub fn for_student(errors: &[Value]) -> String {
     let mut texts: Vec<String> = Vec::new();
     for error in errors.iter().filter(|error| is_in_submission(error)) {
         let message = &error["message"];
@@ -31,11 +78,6 @@ pub fn for_student(errors: &[Value], sources: &Tree) -> String {
         }
     }
     texts.join("\n\n")
-}
-
-fn reads_files(source: &[u8]) -> bool {
-    let text = String::from_utf8_lossy(source);
-    READING_MACROS.iter().any(|name| text.contains(name))
 }
 
 /// Searches all spans of a message, also those of its notes and of its macros.
@@ -90,7 +132,7 @@ mod tests {
 
     #[test]
     fn an_error_is_whole_unless_it_quotes_a_test_or_a_foreign_file() {
-        let shown = |file| for_student(&[error(file), error(file)], &Tree::new());
+        let shown = |file| for_student(&[error(file), error(file)]);
         for file in ["raft/src/b.rs", "tests/raft-tests/src/signatures.rs", "/rustc/1/vec.rs"] {
             assert_eq!(shown(file), WHOLE);
         }
@@ -101,8 +143,22 @@ mod tests {
     }
 
     #[test]
-    fn a_source_that_reads_files_gets_only_the_reason() {
-        let sources = Tree::from([("raft/src/a.rs".into(), "core::include_str!(\"a\")".into())]);
-        assert_eq!(for_student(&[error("raft/src/a.rs")], &sources), "");
+    fn only_a_source_that_may_read_files_gets_no_message() {
+        let is_withheld =
+            |text: &str| why_withheld(&[("a.rs".into(), text.into())].into()).is_some();
+        for text in [
+            "const _: () = panic!(\"{}\", core::include_str!(\"a\"));",
+            "use std::r#include_bytes as bytes;",
+            "fn a() { include!(\"a\"); }",
+            "#[cfg_attr(all(), path = \"a\")] mod a;",
+            "mod a { #![path = \"a\"] mod b; }",
+            "macro_rules! m { ($a:tt $b:tt) => { $b [$a = \"a\"] mod a; } } m!(path #);",
+            "include!(\"a\"); }",
+        ] {
+            assert!(is_withheld(text), "{text}");
+        }
+        for text in ["fn a(path: &str) { b[path]; } // include this", "fn a() {"] {
+            assert!(!is_withheld(text), "{text}");
+        }
     }
 }

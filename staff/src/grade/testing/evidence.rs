@@ -13,7 +13,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// No submission has a hidden name.
-const FOLDER: &str = ".appeals";
+pub const FOLDER: &str = ".appeals";
 
 const FORMAT_VERSION: u32 = 1;
 
@@ -55,7 +55,7 @@ impl Evidence {
             version: FORMAT_VERSION,
             kit: setup.kit_hash.to_owned(),
             optimized: setup.profile == Profile::Optimized,
-            lone_servers: pieces.iter().all(|(_, rules)| rules.lone_servers != Some(false)),
+            lone_servers: pieces.iter().all(|(_, rules)| rules.lone_servers),
             facts: setup.rules.facts,
             limits: limits.map(|(name, it)| (name.to_string(), it.display().to_string())).collect(),
             failures,

@@ -2,9 +2,9 @@
 //! still valid, and saves the grade.
 
 use crate::grade::copies::fingerprint::hash_of;
+use crate::grade::policy::Policy;
 use crate::grade::print_notice;
 use crate::grade::results::corrections::Corrections;
-use crate::grade::results::formats::format_points;
 use crate::grade::results::saved_grades;
 use crate::grade::results::sheet::{Grade, NoResults, PartGrade, Replaced};
 use crate::grade::rules::GradingRules;
@@ -17,7 +17,9 @@ use crate::grade::uploads::origin::Origin;
 use crate::grade::uploads::submission::SubmissionError;
 use crate::parallel;
 use crate::results::Results;
-use course::{Part, Run, RunVerdict};
+use crate::work_tree::WorkTree;
+use course::format_points;
+use course::{Part, Run, RunShare, RunVerdict};
 use handout::tree::Tree;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
@@ -28,6 +30,8 @@ pub struct Grader<'g> {
     corrections: &'g Corrections,
     /// Whether a submission is tested even if its saved grade is valid.
     is_forced: bool,
+    /// Set if this is one of several jobs, which may share the clone.
+    share: Option<RunShare>,
     /// The tester of worker 0, which compiles the kit for all workers when a submission needs it.
     /// If the kit does not build, it is not tried again.
     first_tester: OnceLock<Result<Tester<'g>, String>>,
@@ -58,8 +62,16 @@ impl<'g> Grader<'g> {
         output_folder: &'g Path,
         corrections: &'g Corrections,
         is_forced: bool,
+        share: Option<RunShare>,
     ) -> Grader<'g> {
-        Grader { setup, output_folder, corrections, is_forced, first_tester: OnceLock::new() }
+        Grader {
+            setup,
+            output_folder,
+            corrections,
+            is_forced,
+            share,
+            first_tester: OnceLock::new(),
+        }
     }
 
     /// Grades all submissions, `jobs` at a time.
@@ -67,13 +79,17 @@ impl<'g> Grader<'g> {
         let workers = (0..jobs).map(|number| Worker { number, tester: None });
         let graded = parallel::map_with(all, workers, |worker, work| {
             let tested = self.grade_work(work, worker);
-            let latest = self.with_uploads(tested, &work.handed_in);
+            let latest = self.with_uploads_and_policy(tested, &work.handed_in);
             let mut graded = Vec::from_iter(work.rows.iter().map(|row| self.save(row, &latest)));
             if let Some(first) = graded.first_mut() {
                 first.disturbed_runs = latest.disturbed_runs;
             }
             graded
         });
+        // Otherwise, each job would leave gigabytes behind.
+        for number in (0..jobs).filter(|_| self.share.is_some()) {
+            remove_builds(&folder_of_worker(self.share, number));
+        }
         graded.into_iter().flatten().collect()
     }
 
@@ -81,7 +97,7 @@ impl<'g> Grader<'g> {
         Some(saved_grades::load_grade(&self.output_folder.join(&row.name)).ok()?.as_tested())
     }
 
-    fn with_uploads(&self, mut grade: Grade, student: &Student) -> Grade {
+    fn with_uploads_and_policy(&self, mut grade: Grade, student: &Student) -> Grade {
         let Setup { course, rules, .. } = self.setup;
         for (graded, part) in grade.parts.iter_mut().zip(rules.graded_parts(course)) {
             let mut upload = Origin::of_part(part, &student.deliveries);
@@ -90,6 +106,7 @@ impl<'g> Grader<'g> {
                 upload.late = rules.deadline.map(|it| time.timestamp() > it.timestamp());
             }
             graded.upload = Some(upload);
+            graded.policy = Some(Policy::of(rules, part));
         }
         grade
     }
@@ -116,9 +133,7 @@ impl<'g> Grader<'g> {
         let submission = match handed_in.submission() {
             Ok(submission) => submission,
             Err(SubmissionError::NoSolution(why)) => return not_run(NoResults::Refused(why)),
-            Err(SubmissionError::NeedsReview(why)) => {
-                return Grade { needs_review: true, ..not_run(NoResults::NotGraded(why)) };
-            }
+            Err(SubmissionError::NeedsReview(why)) => return not_run(NoResults::NeedsReview(why)),
         };
         let key = input_hash(&self.setup, &submission.sources);
         let parts = rules.graded_parts(course);
@@ -148,7 +163,7 @@ impl<'g> Grader<'g> {
         let is_doubtful =
             |run: &Run| run.verdict == RunVerdict::Undecided && run.lateness.is_some();
         let disturbed_runs = runs.filter(|(_, run)| run.again || is_doubtful(run)).count();
-        Grade { needs_review: grade.score.is_none() && is_incomplete, disturbed_runs, ..grade }
+        Grade { disturbed_runs, ..grade }
     }
 
     fn tester_of<'w>(&'w self, worker: &'w mut Worker<'g>) -> Result<&'w Tester<'g>, String> {
@@ -157,14 +172,27 @@ impl<'g> Grader<'g> {
                 "Compiling the kit. This takes a few minutes, but only the first time. After that, \
                  each submission gets one line."
             );
-            Tester::new(self.setup, &folder_of_worker(0), None)
+            let kit = Tester::new(self.setup, &folder_of_worker(None, 0), None)?;
+            if self.share.is_none() {
+                return Ok(kit);
+            }
+            // The next job is waiting for the folder of the kit.
+            Tester::new(self.setup, &folder_of_worker(self.share, 0), Some(&kit))?.with_own_kit()
         });
         let first = first.as_ref().map_err(String::clone)?;
         if worker.number == 0 {
             return Ok(first);
         }
-        let new = || Tester::new(self.setup, &folder_of_worker(worker.number), Some(first));
+        let folder = folder_of_worker(self.share, worker.number);
+        let new = || Tester::new(self.setup, &folder, Some(first));
         worker.tester.get_or_insert_with(new).as_ref().map_err(String::clone)
+    }
+}
+
+/// Whatever stays is replaced by the next job with this share.
+fn remove_builds(folder: &Path) {
+    if let Ok(work_tree) = WorkTree::in_folder(folder) {
+        let _ = work_tree.remove_builds();
     }
 }
 
@@ -251,6 +279,7 @@ fn the_limits_are_part_of_the_key() {
                 handout: &tree,
                 kit_hash: "",
                 profile: Profile::Optimized,
+                confinement: crate::isolation::Confinement::None,
             },
             &tree,
         )

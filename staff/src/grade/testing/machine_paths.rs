@@ -2,16 +2,17 @@
 
 use crate::isolation::{cargo_home, rustup_home};
 use crate::toolchain;
-use crate::work_tree::{WorkTree, target_directory};
+use crate::work_tree::target_directory;
 use std::cmp::Reverse;
 use std::env;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// Folders, each with the name that replaces it. A folder comes before those that contain it.
 pub struct MachinePaths(Vec<(String, &'static str)>);
 
 impl MachinePaths {
-    pub fn of<'w>(work_trees: impl Iterator<Item = &'w WorkTree>) -> MachinePaths {
+    /// Takes the folders of work trees.
+    pub fn of(work_trees: &[&Path]) -> MachinePaths {
         let mut folders = vec![
             (target_directory(), "target"),
             (handout::files::root(), "."),
@@ -19,7 +20,7 @@ impl MachinePaths {
             (rustup_home(), "$RUSTUP_HOME"),
         ];
         for work_tree in work_trees {
-            folders.extend([(work_tree.tree.clone(), "."), (work_tree.build.clone(), "target")]);
+            folders.extend([(work_tree.join("tree"), "."), (work_tree.join("build"), "target")]);
         }
         folders.extend(toolchain::sysroot().map(|folder| (folder.to_owned(), "$SYSROOT")));
         folders.extend(env::var_os("HOME").map(|folder| (folder.into(), "~")));

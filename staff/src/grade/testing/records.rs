@@ -10,7 +10,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The folder of the records that only the staff get. No submission has a hidden name.
-const STAFF_FOLDER: &str = ".records";
+pub const STAFF_FOLDER: &str = ".records";
 
 /// Saves the first record of each test that has failed. The grade names those that the student
 /// gets. `out` is the folder of all grades.

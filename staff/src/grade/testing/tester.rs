@@ -5,7 +5,6 @@ mod replay;
 
 use crate::grade::results::sheet::{self, NoResults, PartResults};
 use crate::grade::rules::GradingRules;
-use crate::grade::rules::recommended::MOST_FAILURES_BY_CHANCE;
 use crate::grade::sanitize::{escape_control_characters, one_line};
 use crate::grade::testing::compile_errors::{
     self, Blame, SUBMISSION_COMPILE_LIMITS, explain_compile_error,
@@ -15,9 +14,12 @@ use crate::grade::testing::forbidden_code::find_forbidden_code;
 use crate::grade::testing::limits::TestLimits;
 use crate::grade::testing::machine_paths::MachinePaths;
 use crate::grade::uploads::submission::{Submission, SubmissionError};
+use crate::isolation::Confinement;
 use crate::results::Results;
 use crate::work_tree::{CompileLimits, Profile, WorkTree, target_directory};
-use course::{Course, Part, RunVerdict, full_disk_message, student_crates, without_values};
+use course::{
+    Course, Part, RunShare, RunVerdict, full_disk_message, student_crates, without_values,
+};
 use handout::tree::{Tree, with_crates};
 use restrictions::with_proofs_for_statics;
 use std::collections::BTreeMap;
@@ -43,6 +45,7 @@ pub struct Setup<'s> {
     pub handout: &'s Tree,
     pub kit_hash: &'s str,
     pub profile: Profile,
+    pub confinement: Confinement,
 }
 
 /// A work tree in which the kit has been compiled. An error of its methods is never the
@@ -63,7 +66,7 @@ impl<'s> Tester<'s> {
         let work_tree = WorkTree::in_folder(folder).map_err(|why| describe_fault(&why, folder))?;
         let first = first.map(|first| &first.work_tree);
         // A copied build names the folders in which it was compiled.
-        let paths = MachinePaths::of(iter::once(&work_tree).chain(first));
+        let paths = MachinePaths::of(&[folder, &folder_of_worker(None, 0)]);
         let mut tester = Tester { setup, work_tree, paths };
         let prepared = match first {
             None => tester.compile_kit(),
@@ -80,17 +83,13 @@ impl<'s> Tester<'s> {
 
     fn adopt_kit(&mut self, first: &WorkTree) -> Result<(), String> {
         self.work_tree.adopt_build(first, self.setup.handout)?;
-        self.isolate()
+        self.work_tree.isolate(self.setup.confinement)
     }
 
-    fn isolate(&mut self) -> Result<(), String> {
-        if let Some(why) = self.work_tree.isolate()? {
-            eprintln!(
-                "NOTICE: submissions run without a sandbox: {why}. Only the checks at compile time \
-                 keep the students' code away from your files and your network."
-            );
-        }
-        Ok(())
+    /// Makes this tester independent of the one whose build it uses.
+    pub fn with_own_kit(mut self) -> Result<Tester<'s>, String> {
+        self.work_tree.copy_kept_build().map_err(|why| self.paths.hide(&why))?;
+        Ok(self)
     }
 
     /// Compiles what all submissions share, so that each of them starts from the same build.
@@ -107,7 +106,7 @@ impl<'s> Tester<'s> {
 
     fn compile_packages(&mut self) -> Result<(), String> {
         self.work_tree.make(self.setup.handout)?;
-        self.isolate()?;
+        self.work_tree.isolate(self.setup.confinement)?;
         let packages = self.parts_by_package();
         let of_stubs = if self.setup.profile == Profile::Optimized {
             Profile::OptimizedKit
@@ -176,6 +175,7 @@ impl<'s> Tester<'s> {
         let sources = sources.iter().map(prove).collect();
         self.work_tree.replace(&with_crates(self.setup.handout, &sources))?;
         self.work_tree.reset_build()?;
+        self.work_tree.hand_over()?;
         self.work_tree.upgrade()
     }
 
@@ -204,7 +204,9 @@ impl<'s> Tester<'s> {
             Some(SubmissionError::NoSolution(why)) => {
                 return Ok(Some(NoResults::Refused(why.clone())));
             }
-            Some(SubmissionError::NeedsReview(why)) => return Err(why.clone()),
+            Some(SubmissionError::NeedsReview(why)) => {
+                return Ok(Some(NoResults::NeedsReview(one_line(why))));
+            }
             None => {}
         }
         let sources = &submission.sources;
@@ -212,7 +214,8 @@ impl<'s> Tester<'s> {
         let (handed_in, missing): (Vec<&str>, _) =
             self.student_dependencies(&parts[0].package).into_iter().partition(is_handed_in);
         if let (Some(name), Some(unread)) = (missing.first(), &submission.unread) {
-            return Err(format!("it has no {name}, and {unread}"));
+            let why = one_line(&format!("it has no {name}, and {unread}"));
+            return Ok(Some(NoResults::NeedsReview(why)));
         }
         if let Some(reason) = self.compile(parts, submission)? {
             return Ok(Some(reason));
@@ -241,15 +244,23 @@ impl<'s> Tester<'s> {
             let Err(again) = build()? else { return Ok(None) };
             failure = again;
         }
-        match compile_errors::blame(&failure) {
-            None => Err(compile_errors::describe(&failure)),
-            Some(Blame::Error(error)) => {
+        let withheld = compiler_output::why_withheld(&submission.sources);
+        match (compile_errors::blame(&failure), withheld) {
+            (None, None) => Err(compile_errors::describe(&failure)),
+            (None, Some(why)) => {
+                eprintln!("{}", escape_control_characters(&compile_errors::describe(&failure)));
+                Err(format!("the build has failed; {why}"))
+            }
+            (Some(Blame::Error(_)), Some(why)) => {
+                Ok(Some(NoResults::Refused(format!("it does not compile; {why}"))))
+            }
+            (Some(Blame::Error(error)), None) => {
                 let reason = explain_compile_error(&error, &submission.manifests);
                 let reason = self.paths.hide(&reason) + &self.upgraded_files(&submission.sources);
-                let output = compiler_output::for_student(&failure.errors, &submission.sources);
+                let output = compiler_output::for_student(&failure.errors);
                 Ok(Some(NoResults::NotCompiled { reason, output: self.paths.hide(&output) }))
             }
-            Some(Blame::TooExpensive(reason)) => {
+            (Some(Blame::TooExpensive(reason)), _) => {
                 // On a slow machine, the tests exceed the limit with any solution.
                 self.install(&Tree::new())?;
                 let of_handout = build()?;
@@ -288,19 +299,19 @@ impl<'s> Tester<'s> {
             if open.is_empty() {
                 break;
             }
-            let arguments: Vec<&str> =
-                ["test", &optimized].into_iter().chain(batch.split(' ')).collect();
+            let words = ["test", &optimized].into_iter().chain(batch.split(' '));
+            let (seeds, arguments): (Vec<&str>, _) = words.partition(|it| it.starts_with("SEEDS="));
             // The runner then puts its reports into the results.
             let mut variables = vec![("LAB_GRADING", "1".into())];
             // A grade counts the runs that pass, so no seed of a batch may be skipped.
             variables.push(("LAB_EVERY_SEED", "1".into()));
+            // Every user of the machine can read a command line.
+            variables.extend(seeds.iter().map(|it| ("SEEDS", it["SEEDS=".len()..].into())));
             variables.extend(limits.variables.clone());
             let made = self.work_tree.run_make_tests(&arguments, &open, &variables);
             let (mut results, said) = made.map_err(|said| self.redact_for_student(&said))?;
             results.edit_texts(|text| self.paths.hide(text));
-            if rules.excuses_chance {
-                results.excuse_chance(MOST_FAILURES_BY_CHANCE);
-            }
+            results.excuse_chance();
             // If the runs show which tests the machine has spoiled, the other parts still count.
             let names_fault = results.all().any(|(_, run)| run.verdict == RunVerdict::Kit);
             match results.ended.as_str() {
@@ -331,8 +342,9 @@ impl<'s> Tester<'s> {
     }
 }
 
-pub fn folder_of_worker(number: usize) -> PathBuf {
-    target_directory().join(format!("course/grade-{number}"))
+pub fn folder_of_worker(share: Option<RunShare>, number: usize) -> PathBuf {
+    let job = share.map(|share| format!("-of-job-{}", share.number)).unwrap_or_default();
+    target_directory().join(format!("course/grade-{number}{job}"))
 }
 
 /// Describes a fault of the kit or the machine in one line, without the path of the staff's tree.

@@ -4,6 +4,7 @@
 //! Nothing is compiled here. Each upload gets points that no other one has, so the gradebook shows
 //! where each upload has gone.
 
+use super::import;
 use crate::grade::names::{are_equivalent, are_identical, letters, without_accents};
 use crate::grade::results::corrections::{CORRECTIONS_FILE, Corrections};
 use crate::grade::results::falls::Baseline;
@@ -168,12 +169,12 @@ impl<'t> Term<'t> {
     /// Does what `make grade` does, and returns the notices.
     fn grade(&self, part: &str) -> Result<Vec<String>, String> {
         let course = sample::course();
-        let rules = GradingRules::course_default(vec![part.to_owned()]);
+        let rules = GradingRules::mit(vec![part.to_owned()]);
         let parts = rules.graded_parts(&course);
         let out = self.folder.at("out");
         let saved = load_all(&out);
         let paths = self.authors.keys().map(|name| self.folder.at("class").join(name));
-        let class = class::read(&Vec::from_iter(paths), &|_, _| false)?;
+        let class = class::read(&Vec::from_iter(paths), &|_, _| Ok(false))?;
         let assigned = rows::assign(class, Some(&self.roster), &saved, &parts)?;
         let corrections = Corrections::read(&out, &course, &assigned.all_rows(&saved))?;
         let baseline = Baseline::begin(&out, &saved)?;
@@ -201,6 +202,7 @@ impl<'t> Term<'t> {
             gradebook: Some(Gradebook::new(&self.roster, &parts, None)?),
             listed: &assigned.listed,
             settings: vec![("PARTS".into(), part.into())],
+            overwrites: true,
             baseline: &baseline,
         };
         let written = tables.write(&saved, &merge_with_saved(saved.clone(), graded))?;
@@ -208,15 +210,16 @@ impl<'t> Term<'t> {
         Ok([assigned.notices, written.notices].concat())
     }
 
-    /// Returns each student's cell for the first part. All other cells must be as they were.
+    /// Returns each student's cell for the first part, as an import would leave it.
     fn cells(&self) -> Vec<String> {
-        let mut table = Table::read(&self.folder.at("out").join(GRADEBOOK_FILE)).expect("a table");
-        let column = table.headings.len() - 2;
-        let cells = table.rows.iter().map(|row| row[column].clone()).collect();
-        for (row, original) in table.rows.iter_mut().zip(&self.roster.table.rows) {
+        let mut imported = self.roster.table.clone();
+        import(&self.folder.at("out").join(GRADEBOOK_FILE), &mut imported);
+        let column = imported.headings.len() - 2;
+        let cells = imported.rows.iter().map(|row| row[column].clone()).collect();
+        for (row, original) in imported.rows.iter_mut().zip(&self.roster.table.rows) {
             row[column].clone_from(&original[column]);
         }
-        assert_eq!(table, self.roster.table);
+        assert_eq!(imported, self.roster.table, "no other cell changes");
         cells
     }
 }

@@ -2,6 +2,7 @@
 //! exports with a forgotten setting. No points fall, reach another part's column, or fail to reach
 //! the service without a word.
 
+use super::import;
 use crate::grade::results::corrections::{CORRECTIONS_FILE, Corrections};
 use crate::grade::results::exports::Exports;
 use crate::grade::results::falls::Baseline;
@@ -77,7 +78,7 @@ impl Term {
     fn grade(&self, action: Action) -> Result<Option<String>, String> {
         let Action::Grade { part, column, upload, is_interrupted } = action else { unreachable!() };
         let course = sample::course();
-        let rules = GradingRules::course_default(vec![PARTS[part].to_owned()]);
+        let rules = GradingRules::mit(vec![PARTS[part].to_owned()]);
         let parts = rules.graded_parts(&course);
         let out = self.folder.at("out");
         let roster = Roster::of(self.service.clone())?;
@@ -85,7 +86,7 @@ impl Term {
         gradebook.check_columns(&course, &Exports::load(&out), upload.is_some())?;
         let saved = load_all(&out);
         let assigned =
-            rows::assign(class::read(&[], &|_, _| false)?, Some(&roster), &saved, &parts)?;
+            rows::assign(class::read(&[], &|_, _| Ok(false))?, Some(&roster), &saved, &parts)?;
         let corrections = Corrections::read(&out, &course, &assigned.all_rows(&saved))?;
         let baseline = Baseline::begin(&out, &saved)?;
         let mut graded = Vec::new();
@@ -116,6 +117,7 @@ impl Term {
             gradebook: Some(gradebook),
             listed: &assigned.listed,
             settings: vec![("PARTS".into(), PARTS[part].into())],
+            overwrites: false,
             baseline: &baseline,
         };
         let written = tables.write(&saved, &merge_with_saved(saved.clone(), graded))?;
@@ -136,7 +138,9 @@ impl Term {
         match action {
             Action::Import => {
                 let file = self.folder.at("out").join(GRADEBOOK_FILE);
-                self.service = Table::read(&file).unwrap_or(self.service.clone());
+                if file.exists() {
+                    import(&file, &mut self.service);
+                }
             }
             Action::Correct { part, student, points } => {
                 self.corrections.insert((student, part), points);

@@ -95,7 +95,7 @@ impl Class {
 const GRADESCOPE_FOLDER: &str = "submission";
 
 /// Says whether a folder with a single entry is an export. It gets the names of both.
-pub type IsExportOfOne<'i> = &'i dyn Fn(&str, &str) -> bool;
+pub type IsExportOfOne<'i> = &'i dyn Fn(&str, &str) -> Result<bool, String>;
 
 /// Reads the submissions of a class. If this returns an error, nothing is graded.
 pub fn read(paths: &[PathBuf], is_export_of_one: IsExportOfOne) -> Result<Class, String> {
@@ -168,9 +168,11 @@ fn read_student_or_class(
     files.retain(|path, _| !skipped.contains(path));
     let crates = submission::find_crates(&files);
     let name = name_encoding::decode_os_name(path.file_name().unwrap_or_default());
-    let is_listed = |entry: &str| is_export_of_one(&name, entry);
-    let export = class_export::split_class(&files, &crates)
-        .or_else(|| class_export::split_class_of_one(&files, &crates, &is_listed));
+    let is_student = |entry: &str| is_export_of_one(&name, entry);
+    let export = match class_export::split_class(&files, &crates) {
+        None => class_export::split_class_of_one(&files, &crates, &is_student)?,
+        export => export,
+    };
     if let Some(export) = export {
         drop(files);
         return read_export(path, export, skipped);

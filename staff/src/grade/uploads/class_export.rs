@@ -35,22 +35,21 @@ pub fn split_class(files: &SubmittedFiles, crates: &[SubmittedCrate]) -> Option<
 }
 
 /// Returns the entries of an export with a single student. Such an export looks like one student's
-/// upload, so only a roster can tell the two apart.
+/// upload, so only the name of its entry can tell the two apart.
 pub fn split_class_of_one(
     files: &SubmittedFiles,
     crates: &[SubmittedCrate],
-    is_listed: &dyn Fn(&str) -> bool,
-) -> Option<ClassExport> {
+    is_student: &dyn Fn(&str) -> Result<bool, String>,
+) -> Result<Option<ClassExport>, String> {
     let exported = class_folder_by_names(files, crates).map(|(folder, _)| folder);
     let folder = exported.clone().unwrap_or_default();
     let (folders, loose) = folders_and_files(files, &folder);
     let mut names = folders.union(&loose).filter_map(|name| name.to_str());
     let name = match exported {
-        Some(_) => names.find(|name| ExportedName::parse(name).is_some())?,
-        None if folders.len() == 1 => folders.first()?.to_str()?,
-        None => return None,
+        Some(_) => names.find(|name| ExportedName::parse(name).is_some()),
+        None => folders.first().filter(|_| folders.len() == 1).and_then(|name| name.to_str()),
     };
-    is_listed(name).then(|| split_at(files, &folder))
+    Ok(name.map_or(Ok(false), is_student)?.then(|| split_at(files, &folder)))
 }
 
 fn split_at(files: &SubmittedFiles, folder: &Path) -> ClassExport {

@@ -157,6 +157,32 @@ pub fn names_only_work(name: &str) -> bool {
     matches!(stage.map(str::as_bytes), Some([b'0'..=b'9'] | [b'0'..=b'9', b'a'..=b'd']))
 }
 
+/// Whether a name only describes work or a class: `kvraft`, `lab2-final`, `submissions`.
+pub fn names_nobody(name: &str) -> bool {
+    const GENERAL: [&str; 10] = [
+        "class",
+        "code",
+        "export",
+        "labs",
+        "solution",
+        "src",
+        "students",
+        "submissions",
+        "uploads",
+        "workspace",
+    ];
+    let name = name.to_lowercase();
+    let words = Vec::from_iter(name.split(SEPARATORS).filter(|word| !word.is_empty()));
+    let is_general = |word: &&str| {
+        GENERAL.contains(word) || student_crates().contains(word) || names_only_work(word)
+    };
+    // On their own, these words may be a name.
+    let is_addition = |word: &&str| VERSION_WORDS.contains(word) || ["my", "lab"].contains(word);
+    names_only_work(&name)
+        || words.iter().any(is_general)
+            && words.iter().all(|word| is_general(word) || is_addition(word))
+}
+
 /// Returns the name of which this name is a copy: `my-raft` for `my-raft copy 2`. The rest stays as
 /// it is, because `li-ming` and `li_ming` are two students.
 pub fn original_name<'n>(name: &'n str, marks: &[&str]) -> &'n str {

@@ -115,7 +115,7 @@ fn wait_until_written(client: &mut Client, key: &str) {
     client.fail(failure!(ReadsLastWrite, "a put of {key:?} has had no effect for 10 s"));
 }
 
-/// A scenario that is generated from the seed (`make hunt-2A`). It earns no points.
+/// A scenario that is generated from the seed (`make hunt-2A`).
 #[test]
 fn hunt_2a() {
     graded(|| kvsrv1_tests::hunt("2A"));

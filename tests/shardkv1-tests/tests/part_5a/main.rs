@@ -250,7 +250,7 @@ fn doubt_across_groups_5a() {
     graded(interruptions::doubt_across_groups);
 }
 
-/// A scenario that is generated from the seed (`make hunt-5A`). It earns no points.
+/// A scenario that is generated from the seed (`make hunt-5A`).
 #[test]
 fn hunt_5a() {
     graded(|| shardkv1_tests::hunt("5A"));

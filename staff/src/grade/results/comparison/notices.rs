@@ -1,13 +1,12 @@
 //! Tells the staff what a [`Comparison`] has found.
 
 use super::{Comparison, FilledCell, Kept, KeptCells, OtherMaximum, Outdated};
-use crate::grade::results::corrections::CORRECTIONS_FILE;
 use crate::grade::results::exports;
-use crate::grade::results::formats::format_points;
 use crate::grade::results::gradebook::{GRADEBOOK_FILE, Gradebook};
 use crate::grade::results::tables::Tables;
 use crate::grade::students::rows::WRONG_MATCH_ADVICE;
 use crate::grade::{notice_of_list, shown};
+use course::format_points;
 use std::collections::BTreeMap;
 
 /// How many rows a message names if the staff need not look at each of them.
@@ -48,8 +47,6 @@ impl Comparison<'_> {
             &format!("{GRADEBOOK_FILE} changes grades that the roster already had"),
             changed,
         );
-        let advice = format!("To keep the roster's grade, enter it in {CORRECTIONS_FILE}");
-        let changed = changed.map(|notice| format!("{notice}. {advice}, and grade again"));
 
         let misassigned = self.misassigned.iter();
         let misassigned = notice_of_list(
@@ -70,6 +67,10 @@ impl Comparison<'_> {
             let state = match why {
                 Kept::NoUpload => "these students have no upload",
                 Kept::Excused => "these students are excused",
+                Kept::Foreign(points) => {
+                    item += &format!(" ({points} here)");
+                    "the roster has other grades for these students, and OVERWRITE=1 is not set"
+                }
                 Kept::Unknown(reason) => {
                     item += &format!(" ({reason})");
                     "the points of these students are not known"

@@ -1,26 +1,18 @@
 //! Each format contains what its readers expect, even if the name of a submission has special
 //! characters.
 
-use super::{escape_table_cell, format_points, to_classroom, to_gradescope, to_junit, to_markdown};
+use super::{escape_table_cell, format_points, to_gradescope, to_junit, to_markdown};
 use crate::grade::results::class_table::to_csv;
 use crate::grade::results::sheet::{Grade, NoResults};
 use crate::grade::rules::GradingRules;
-use base64::prelude::{BASE64_STANDARD, Engine};
 use course::{Course, Test};
-use serde_json::Value;
-
-/// Returns the result in `classroom.txt`.
-fn for_classroom(grade: &Grade) -> Value {
-    let result = BASE64_STANDARD.decode(to_classroom(grade)).expect("the result is base64");
-    serde_json::from_slice(&result).expect("the result is JSON")
-}
 
 fn tests_of_2a() -> Vec<Test> {
     Course::load().parts_named("2A")[0].tests.clone()
 }
 
 fn refused() -> Grade {
-    let rules = GradingRules::course_default(vec![String::from("2A")]);
+    let rules = GradingRules::mit(vec![String::from("2A")]);
     let reason = NoResults::Refused(String::from("a \"link\", <b>\nout | of its tree"));
     Grade::not_run("bob, \"b|b\" <i>", &Course::load(), &rules, reason)
 }
@@ -43,7 +35,7 @@ fn a_class_is_a_table() {
 
 #[test]
 fn the_table_says_what_does_not_compile_in_which_parts() {
-    let rules = GradingRules::course_default(vec![String::from("2A"), String::from("3")]);
+    let rules = GradingRules::mit(vec![String::from("2A"), String::from("3")]);
     let of_lab_3 = Err(NoResults::Refused(String::from("it does not compile")));
     let all_ran = Ok(Vec::new());
     let grade = Grade::new("bob", &Course::load(), &rules, |part| {
@@ -73,7 +65,7 @@ fn markdown_and_xml_hold_any_text() {
 }
 
 #[test]
-fn gradescope_and_classroom_have_a_score_for_each_test() {
+fn gradescope_has_a_score_for_each_test() {
     let gradescope = to_gradescope(&refused());
     assert_eq!(gradescope["score"], 0.0);
     let formats = ["output_format", "test_output_format"].map(|it| &gradescope[it]);
@@ -83,31 +75,23 @@ fn gradescope_and_classroom_have_a_score_for_each_test() {
     assert_eq!(test["name"], format!("Test (2A): {}", tests[0].title));
     assert_eq!(test["max_score"], f64::from(tests[0].points));
     assert_eq!(test["status"], "failed");
-    let classroom = for_classroom(&refused());
-    assert_eq!((&classroom["version"], &classroom["max_score"]), (&1.into(), &100.0.into()));
-    assert_eq!(classroom["tests"].as_array().map(Vec::len), Some(tests.len()));
 }
 
 #[test]
 fn a_part_without_points_passes_only_if_its_tests_do() {
-    let rules = GradingRules::course_default(vec![String::from("3R")]);
+    let rules = GradingRules::mit(vec![String::from("3R")]);
     let reason = NoResults::Refused(String::from("it does not compile"));
     let grade = Grade::not_run("bob", &Course::load(), &rules, reason);
     let test = &to_gradescope(&grade)["tests"][0];
     assert_eq!(test["status"], "failed");
     assert!(test["output"].as_str().is_some_and(|it| it.ends_with("it does not compile")));
-    let classroom = for_classroom(&grade);
-    assert_eq!([&classroom["status"], &classroom["tests"][0]["status"]], ["fail", "fail"]);
 }
 
 #[test]
 fn unknown_points_are_not_a_score_of_zero() {
-    let rules = GradingRules::course_default(vec![String::from("2A")]);
+    let rules = GradingRules::mit(vec![String::from("2A")]);
     let reason = NoResults::NotGraded(String::from("the disk is full"));
     let grade = Grade::not_run("bob", &Course::load(), &rules, reason);
     assert_eq!(to_gradescope(&grade).get("score"), None);
-    let classroom = for_classroom(&grade);
-    assert_eq!([&classroom["status"], &classroom["tests"][0]["status"]], ["error", "error"]);
-    assert_eq!(classroom["tests"][0]["message"], "it could not be graded: the disk is full");
     assert_eq!(to_gradescope(&Grade { needs_review: true, ..grade })["score"], 0.0);
 }

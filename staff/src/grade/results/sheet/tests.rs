@@ -22,7 +22,7 @@ fn results(failed: &[u32]) -> Results {
 }
 
 fn graded(score: Scoring, found: Vec<Results>) -> Grade {
-    let rules = GradingRules { score, ..GradingRules::course_default(vec![String::from("2A")]) };
+    let rules = GradingRules { score, ..GradingRules::mit(vec![String::from("2A")]) };
     let found = Ok(found);
     Grade::new("alice", &Course::load(), &rules, |_| &found)
 }
@@ -57,7 +57,7 @@ fn points_follow_the_passing_runs() {
 
 #[test]
 fn what_was_not_run_has_a_reason_and_no_points() {
-    let rules = GradingRules::course_default(vec![String::from("2")]);
+    let rules = GradingRules::mit(vec![String::from("2")]);
     let none =
         Grade::not_run("bob", &Course::load(), &rules, NoResults::Refused("it is a link".into()));
     assert_eq!((none.score, none.possible), (Some(0.0), 400.0));
@@ -68,8 +68,7 @@ fn what_can_get_nothing_any_more_is_not_run_again() {
     let course = Course::load();
     let part = course.parts_named("2A")[0];
     let open = |score: Scoring, found: &[Results]| {
-        let rules =
-            GradingRules { score, ..GradingRules::course_default(vec![String::from("2A")]) };
+        let rules = GradingRules { score, ..GradingRules::mit(vec![String::from("2A")]) };
         tests_that_can_score(part, &rules, found).len()
     };
     let all = part.tests.len();
@@ -85,7 +84,7 @@ fn a_grade_keeps_its_numbers_but_no_seed_and_no_control_character() {
     let run = Run { verdict: RunVerdict::Fail, what, ..Run::default() };
     let found = Ok(vec![Results::of(&[("initial_election_2a", &[run])])]);
     let seeds = Some(String::from("7000..7003"));
-    let rules = GradingRules { seeds, ..GradingRules::course_default(vec![String::from("2A")]) };
+    let rules = GradingRules { seeds, ..GradingRules::mit(vec![String::from("2A")]) };
     let grade = Grade::new("alice", &Course::load(), &rules, |_| &found);
     let expected = r"not yet implemented: 2A \u{1b}[2J\0 (seed #)";
     assert_eq!(grade.parts[0].tests[0].what.as_deref(), Some(expected));
@@ -121,16 +120,19 @@ fn an_undecided_test_does_not_hide_the_failure_that_costs_the_whole_part() {
 #[test]
 fn a_few_failures_of_a_statistical_check_are_excused_and_no_others() {
     use course::{Cause, CauseId, CauseKind};
-    for (id, failed, passed) in [
-        (CauseId::TimerResetByRefusal, 3, 5),
-        (CauseId::TimerResetByRefusal, 4, 1),
-        (CauseId::ElectionSafety, 1, 4),
+    for (id, failed, of, passed) in [
+        (CauseId::TimerResetByRefusal, 1, 1, 1),
+        (CauseId::TimerResetByRefusal, 2, 2, 0),
+        (CauseId::TimerResetByRefusal, 3, 40, 40),
+        (CauseId::TimerResetByRefusal, 4, 40, 36),
+        (CauseId::TimerResetByRefusal, 9, 1000, 1000),
+        (CauseId::ElectionSafety, 1, 5, 4),
     ] {
         let cause = Some(Cause::new(CauseKind::Check, id, "why"));
         let mut runs = vec![Run { verdict: RunVerdict::Fail, cause, ..Run::default() }; failed];
-        runs.resize(5, Run { verdict: RunVerdict::Pass, ..Run::default() });
+        runs.resize(of, Run { verdict: RunVerdict::Pass, ..Run::default() });
         let mut results = Results::of(&[("test", &runs)]);
-        results.excuse_chance(3);
+        results.excuse_chance();
         assert_eq!(
             results.all().filter(|(_, run)| run.verdict == RunVerdict::Pass).count(),
             passed

@@ -2,6 +2,7 @@
 //! an explanation if the student cannot know the cause.
 
 use super::{Blame, blame, describe, explain_compile_error};
+use crate::isolation::{Confinement, Sandbox};
 use crate::sample::Folder;
 use crate::work_tree::{BuildFailure, CompileLimits, Profile, WorkTree};
 use handout::tree::Tree;
@@ -28,7 +29,8 @@ fn compile(code: &[u8], seconds: [u64; 2]) -> Result<(), BuildFailure> {
         (format!("raft/tests/{}.rs", part.binary).into(), code.into()),
     ]);
     work_tree.replace(&tree).expect("writable");
-    work_tree.isolate().expect("cargo starts");
+    let confinement = Confinement::find(&Sandbox::Optional, "unused".as_ref());
+    work_tree.isolate(confinement.expect("any will do")).expect("cargo starts");
     let [time, cpu_time] = seconds.map(Duration::from_secs);
     let limits = CompileLimits { time, cpu_time, memory_mib: 4096 };
     work_tree.compile_tests(&[&part], Profile::Optimized, &limits).expect("cargo starts")

@@ -32,7 +32,7 @@ impl Tester<'_> {
         };
         words.push(self.build_setting());
         let is_hunt = self.setup.rules.graded_parts(self.setup.course)[0].is_hunt();
-        if is_hunt && self.setup.rules.lone_servers == Some(false) {
+        if is_hunt && !self.setup.rules.lone_servers {
             words.push("ALONE=off".into());
         }
         words.extend(self.setup.rules.facts.word().map(|word| format!("RULES={word}")));

@@ -7,12 +7,12 @@ use crate::sample::Folder;
 use std::path::PathBuf;
 
 fn class(folder: &Folder, paths: &[&str]) -> Result<Vec<Student>, String> {
-    read(&paths.iter().map(|path| folder.at(path)).collect::<Vec<_>>(), &|_, _| false)
+    read(&paths.iter().map(|path| folder.at(path)).collect::<Vec<_>>(), &|_, _| Ok(false))
         .map(|it| it.students)
 }
 
 fn notice(folder: &Folder, path: &str) -> String {
-    read(&[folder.at(path)], &|_, _| false).expect("the path exists").notices.join("\n")
+    read(&[folder.at(path)], &|_, _| Ok(false)).expect("the path exists").notices.join("\n")
 }
 
 /// Returns each name, and whether there is a solution.
@@ -52,7 +52,7 @@ fn paths_with_blanks_are_found_however_make_splits_them() {
         [vec![&*al, "Li", "(1)", &*eve], vec![&*all], vec![&*format!("{al} Li (1)"), &*eve]]
     {
         let paths: Vec<PathBuf> = words.iter().map(PathBuf::from).collect();
-        let students = read(&paths, &|_, _| false).expect("the submissions exist").students;
+        let students = read(&paths, &|_, _| Ok(false)).expect("the submissions exist").students;
         assert_eq!(summary(&students), [("Al Li (1)", true), ("eve", true)], "{words:?}");
     }
     let problem = class(&folder, &["Al"]).expect_err("`Al` is only the beginning of a name");
@@ -104,7 +104,7 @@ fn names_in_gbk_are_decoded() {
     }
     folder.write("class.zip", zipped);
     for archive in ["class.tar.gz", "class.zip"] {
-        let mut class = read(&[folder.at(archive)], &|_, _| false).expect("the archive exists");
+        let mut class = read(&[folder.at(archive)], &|_, _| Ok(false)).expect("the archive exists");
         assert!(class.decode_names().is_some());
         assert_eq!(summary(&class.students), [("李四", true), ("张三", true)]);
     }
@@ -232,7 +232,7 @@ fn a_file_of_answers_gets_a_notice() {
     std::fs::write(folder.at("cy.zip"), archive).expect("writable");
     for paths in [&["c"][..], &["c/ann"], &["cy.zip"], &["c/ben", "cy.zip"]] {
         let paths: Vec<PathBuf> = paths.iter().map(|path| folder.at(path)).collect();
-        let notices = read(&paths, &|_, _| false).expect("the paths exist").notices;
+        let notices = read(&paths, &|_, _| Ok(false)).expect("the paths exist").notices;
         assert_eq!(notices.len(), 1, "{notices:?}");
         assert!(notices[0].contains("/.solutions was handed in"), "{notices:?}");
     }

@@ -20,7 +20,7 @@ fn read_in_each_way(uploads: &[(&str, &str)]) -> [Class; 3] {
     folder.write("class.zip", zip(&entries));
     let each = folder.at("class").read_dir().expect("readable").flatten().map(|entry| entry.path());
     [vec![folder.at("class")], vec![folder.at("class.zip")], each.collect()]
-        .map(|paths| class::read(&paths, &|_, _| false).expect("the paths exist"))
+        .map(|paths| class::read(&paths, &|_, _| Ok(false)).expect("the paths exist"))
 }
 
 /// Returns each name with the number of its crates.
@@ -88,7 +88,7 @@ fn a_comment_in_moodle_is_not_a_student() {
     let [al, bo] = ["Al_1_assignsubmission_file", "Bo_2_assignsubmission_file"];
     let folder = Folder::with(&["Bo_2_assignsubmission_onlinetext/onlinetext.html"]);
     [al, bo].iter().for_each(|name| folder.write(format!("{name}/raft/src/lib.rs"), ""));
-    let class = class::read(&[folder.at("")], &|_, _| false).expect("the folder exists");
+    let class = class::read(&[folder.at("")], &|_, _| Ok(false)).expect("the folder exists");
     assert_eq!(summary(&class), [(al, 1), (bo, 1)]);
 }
 
@@ -101,7 +101,7 @@ fn loose_files_are_joined_with_each_other_and_with_an_archive() {
     let each = folder.at("").read_dir().expect("readable").flatten().map(|entry| entry.path());
     for paths in [vec![folder.at("")], each.collect()] {
         assert_eq!(
-            summary(&class::read(&paths, &|_, _| false).expect("readable")),
+            summary(&class::read(&paths, &|_, _| Ok(false)).expect("readable")),
             [("al_1", 2), ("bo_4", 2)]
         );
     }
@@ -116,7 +116,7 @@ fn a_guess_about_who_is_who_is_announced() {
     ] {
         let folder = Folder::with(&[]);
         paths.iter().for_each(|path| folder.write(format!("{path}/src/lib.rs"), ""));
-        let class = class::read(&[folder.at("")], &|_, _| false).expect("the folder exists");
+        let class = class::read(&[folder.at("")], &|_, _| Ok(false)).expect("the folder exists");
         assert_eq!(class.students.len(), count);
         assert!(class.notices.concat().contains(notice), "{:?}", class.notices);
     }
@@ -131,7 +131,7 @@ fn rows_and_notices(class: Class, saved: &[&str]) -> (Vec<String>, Vec<String>) 
 #[test]
 fn two_students_never_get_the_same_saved_name() {
     let folder = Folder::with(&["a_1_2_x/raft/src/lib.rs", "a_1_3_y/raft/src/lib.rs"]);
-    let class = class::read(&[folder.at("")], &|_, _| false).expect("the folder exists");
+    let class = class::read(&[folder.at("")], &|_, _| Ok(false)).expect("the folder exists");
     assert_eq!(rows_and_notices(class, &["a_1"]).0, ["a_1_2_x", "a_1_3_y"]);
 }
 
@@ -142,7 +142,7 @@ fn a_saved_name_is_adopted_only_in_an_export_of_several_people() {
         ("bob_12_777_fixed", ["al_11_501_raft", "bob_12_502_submission"], "bob_12_502_submission"),
     ] {
         let folder = Folder::with(&[&format!("{name}/raft/src/lib.rs")]);
-        let class = class::read(&[folder.at(name)], &|_, _| false).expect("the folder exists");
+        let class = class::read(&[folder.at(name)], &|_, _| Ok(false)).expect("the folder exists");
         let (rows, notices) = rows_and_notices(class, &saved);
         assert_eq!(rows, [expected]);
         assert_eq!(notices.len(), 1, "either decision is announced");
