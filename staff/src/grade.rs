@@ -32,7 +32,7 @@ use handout::problem::Problem;
 use handout::through::Through;
 use limits::TestLimits;
 use out_folder::Claim;
-use policy::Policy;
+use policy::Kind;
 use results::corrections::Corrections;
 use results::exports::{Exports, Settings};
 use results::falls::Baseline;
@@ -85,19 +85,23 @@ pub struct Arguments {
 
 impl Arguments {
     /// Without `PARTS`, the same word names a file.
-    pub fn named_policy(&self) -> Option<Policy> {
-        Policy::named(self.rules.as_deref()?).filter(|_| !self.parts.is_empty())
+    pub fn named_policy(&self) -> Option<Kind> {
+        Kind::named(self.rules.as_deref()?).filter(|_| !self.parts.is_empty())
     }
 
     /// [`policy::settle`] completes the rules, once the saved grades are known.
     fn rules(&self, course: &Course) -> Result<GradingRules, String> {
         match self.rules.as_deref().filter(|_| self.parts.is_empty()) {
-            Some(file) if Policy::named(file).is_some() && !file.exists() => {
+            Some(file) if Kind::named(file).is_some() && !file.exists() => {
                 Err(format!("RULES={} needs the parts too, such as PARTS=2A", file.display()))
             }
             Some(file) => GradingRules::read(file, course),
             None => GradingRules::mit(self.parts.clone()).validated(course),
         }
+    }
+
+    fn read_roster(&self) -> Result<Option<Roster>, String> {
+        self.roster.as_deref().map(Roster::read).transpose()
     }
 
     fn read_class(&self, roster: Option<&Roster>, out: &Path) -> Result<Class, String> {
@@ -132,8 +136,7 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
     let limits = TestLimits::read(&rules, |name| env::var_os(name)).map_err(Problem::Usage)?;
     let through = arguments.through(course).map_err(Problem::Usage)?;
     let parts = rules.graded_parts(course);
-    let roster = arguments.roster.as_deref().map(Roster::read);
-    let roster = roster.transpose().map_err(Problem::Usage)?;
+    let roster = arguments.read_roster().map_err(Problem::Usage)?;
     let gradebook =
         roster.as_ref().map(|it| Gradebook::new(it, &parts, arguments.column.as_deref()));
     let gradebook = gradebook.transpose().map_err(Problem::Usage)?;
@@ -153,7 +156,7 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
     let corrections = Corrections::read(&out, course, &assigned.all_rows(&saved));
     let corrections = corrections.map_err(Problem::Usage)?;
     select(&mut assigned, arguments, &saved).map_err(Problem::Usage)?;
-    let Assigned { mut works, listed, mut notices } = assigned;
+    let Assigned { works, listed, mut notices } = assigned;
     notices.extend(rules.replaced_points_notice(course));
     notices.extend(of_columns.into_iter().flatten());
     notices.iter().chain(&limits.notices).for_each(print_notice);
@@ -174,14 +177,11 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
         profile: profile::choose(course, &rules, &limits),
         confinement: confinement.unwrap_or(Confinement::Bubblewrap),
     };
-    let jobs = arguments.jobs.map_or(1, NonZeroUsize::get);
     let grader = Grader::new(setup, &out, &corrections, arguments.is_forced, arguments.share);
+    let graded = grader.grade_all(&works, arguments.jobs.map_or(1, NonZeroUsize::get));
     if let Some(share) = arguments.share {
-        works.sort_by(|one, other| one.handed_in.name.cmp(&other.handed_in.name));
-        let own = works.into_iter().skip(share.number as usize - 1).step_by(share.of as usize);
-        return end_job(share, &grader.grade_all(&Vec::from_iter(own), jobs));
+        return end_job(share, &graded);
     }
-    let graded = grader.grade_all(&works, jobs);
 
     let tables = Tables {
         course,
@@ -196,10 +196,9 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
         baseline: &baseline,
     };
     let outcome = finish(&tables, &saved, graded);
-    match comparison::prepare(&works, course, &parts, &through, &out) {
-        Ok(notices) => notices.iter().for_each(print_notice),
-        Err(why) => print_notice(format!("the search for copies of our solutions failed: {why}")),
-    }
+    let of_copies = comparison::prepare(&works, course, &parts, &through, &out);
+    let failed = |why| vec![format!("the search for copies of our solutions failed: {why}")];
+    of_copies.unwrap_or_else(failed).iter().for_each(print_notice);
     outcome
 }
 
@@ -225,7 +224,7 @@ fn end_job(share: RunShare, graded: &[Graded]) -> Result<String, Problem> {
     if done < graded.len() {
         return Err(format!("{count}: remove the causes above, and repeat this command").into());
     }
-    Ok(format!("{count}. After the last job, repeat this command without SHARD."))
+    Ok(format!("{count}. After the last job, repeat this command without SHARD and FORCE."))
 }
 
 /// Keeps only the submission of the student whom the command names, if it names one.

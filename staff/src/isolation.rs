@@ -73,8 +73,8 @@ impl Confinement {
             ));
         }
         eprintln!(
-            "NOTICE: submissions run without a sandbox: {why}. Only the checks at compile time keep \
-             the students' code away from your files and your network."
+            "NOTICE: submissions run without a sandbox: {why}. Only the checks at compile time \
+             keep the students' code away from your files and your network."
         );
         Ok(Confinement::None)
     }

@@ -3,7 +3,7 @@
 use course::{CauseId, Mode, Run, RunVerdict};
 use serde::Deserialize;
 
-#[derive(Debug, Default, Deserialize)]
+#[derive(Debug, Default, Clone, Deserialize)]
 pub struct Results {
     /// One word for how the runner ended: `passed`, `failed`, `not-built` and so on.
     #[serde(default)]
@@ -19,7 +19,7 @@ pub struct Results {
     tests: Vec<TestResults>,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Clone, Deserialize)]
 struct TestResults {
     name: String,
     #[serde(default)]
@@ -85,22 +85,26 @@ impl Results {
         Some((report.as_deref()?, run))
     }
 
-    /// Counts the runs as passed that have failed a statistical check, unless a test has too many.
+    /// Returns batches in which the runs that have failed a statistical check count as passed,
+    /// unless their test has too many of them in all batches together.
     ///
     /// A correct solution fails such a check in at most one run of a thousand. So for any number of
     /// runs, it exceeds this allowance in about one of a million tests, or in fewer.
-    pub fn excuse_chance(&mut self) {
+    pub fn with_chance_excused(batches: &[Results]) -> Vec<Results> {
         let is_chance = |run: &Run| {
             let cause = CauseId::from_id(&run.failure_cause().id);
             run.verdict == RunVerdict::Fail && cause.is_some_and(CauseId::is_statistical)
         };
-        for test in &mut self.tests {
-            let most = (3 + test.runs.len() / 50).min(test.runs.len().div_ceil(2));
-            let unlucky = Vec::from_iter(test.runs.iter_mut().filter(|run| is_chance(run)));
-            if unlucky.len() <= most {
-                unlucky.into_iter().for_each(|run| run.verdict = RunVerdict::Pass);
+        let mut excused = batches.to_vec();
+        for test in excused.iter_mut().flat_map(|batch| &mut batch.tests) {
+            let all = Vec::from_iter(batches.iter().flat_map(|batch| batch.runs(&test.name)));
+            let most = (3 + all.len() / 50).min(all.len().div_ceil(2));
+            if all.into_iter().filter(|run| is_chance(run)).count() <= most {
+                let unlucky = test.runs.iter_mut().filter(|run| is_chance(run));
+                unlucky.for_each(|run| run.verdict = RunVerdict::Pass);
             }
         }
+        excused
     }
 
     /// Changes each report, and the message of each failure.

@@ -139,7 +139,7 @@ impl WorkTree {
         Ok(())
     }
 
-    /// Copies the adopted build, so that other commands can go on to use the tree that it came from.
+    /// Copies the adopted build, so that other commands can use the tree that it came from.
     pub fn copy_kept_build(&mut self) -> Result<(), String> {
         let own = self.tree.with_file_name(KEPT_BUILD);
         copy_with_times(&self.kept_build, &own).map_err(about(&own))?;

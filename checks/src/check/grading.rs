@@ -156,7 +156,7 @@ impl GradingFolder {
         // immutable static.
         let library = "class/correct/raft/src/lib.rs";
         let export = "mod persister;\npub use persister::PersisterStats;\n\
-                      pub static PAUSE: std::time::Duration = std::time::Duration::from_millis(5);\n";
+            pub static PAUSE: std::time::Duration = std::time::Duration::from_millis(5);\n";
         write_file(&scratch.path.join(library), scratch.read(library)? + export)?;
         let persister = scratch.path.join("class/correct/raft/src/persister.rs");
         write_file(&persister, "pub struct PersisterStats;\n")?;

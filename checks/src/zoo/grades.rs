@@ -9,7 +9,7 @@ use crate::cli::Arguments;
 use crate::problem::Problem;
 use course::Part;
 use staff::grade::recommended::pieces;
-use staff::results::has_passed;
+use staff::results::{Results, has_passed};
 use staff::work_tree::WorkTree;
 use staff::zoo::patch::Kind;
 use std::num::NonZeroU32;
@@ -91,9 +91,9 @@ fn first_loss(
             arguments.push("FIRST=1");
         }
         let tests = Vec::from_iter(piece.tests.iter().map(|test| test.name.clone()));
-        let mut results = run(work_tree, &arguments, &tests, &[])?;
-        results.excuse_chance();
-        let mut failures = results.all().filter(|(_, run)| !has_passed(run) && run.is_reported());
+        let results = Results::with_chance_excused(&[run(work_tree, &arguments, &tests, &[])?]);
+        let mut failures =
+            results[0].all().filter(|(_, run)| !has_passed(run) && run.is_reported());
         if let Some((test, run)) = failures.next() {
             let cause = run.failure_cause().id;
             return Ok(Some(format!("{test} fails with seed {} ({cause})", run.seed)));

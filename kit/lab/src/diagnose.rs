@@ -64,7 +64,7 @@ pub fn print_failures(
 
 impl Inquiry<'_> {
     /// Examines a run that has just failed. From now on, commands show the run that the report
-    /// describes by default. If that is a simulated run which fails in the same way, it is returned.
+    /// describes by default. If that is a simulated run which fails alike, it is returned.
     pub fn report(&self, run: &mut Run, also: &[&str]) -> (Report, Option<Run>) {
         let Inquiry { session, built, selected } = *self;
         let runner = session.runner(built);

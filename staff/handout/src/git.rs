@@ -11,8 +11,8 @@ use upgrade::Record;
 
 const FIRST_SUBJECT: &str = "The labs, as handed out";
 
-/// Divides files of a folder into those that Git tracks, and the others. If it tracks nothing there,
-/// the folder is not part of a clone, and all files count as tracked.
+/// Divides files of a folder into those that Git tracks, and the others. If it tracks nothing
+/// there, the folder is not part of a clone, and all files count as tracked.
 pub fn tracked_and_not(folder: &Path, files: Vec<PathBuf>) -> (Vec<PathBuf>, Vec<PathBuf>) {
     let tracked = tracked_in(folder).unwrap_or_default();
     // Git lists a submodule or a link to a folder, but not the files in it.

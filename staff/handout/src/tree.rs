@@ -235,7 +235,11 @@ pub fn notices_of_left_out(workspace: &Path) -> Result<Vec<String>, String> {
     };
     let notices = [
         notice("unknown", unknown, "add it to staff/handout/src/allow_list.rs"),
-        notice("untracked", Vec::from_iter(untracked), "add it to Git (docs/setup.md#commit-your-work)"),
+        notice(
+            "untracked",
+            Vec::from_iter(untracked),
+            "add it to Git (docs/setup.md#commit-your-work)",
+        ),
     ];
     Ok(notices.into_iter().flatten().collect())
 }

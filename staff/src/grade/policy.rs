@@ -1,78 +1,76 @@
 //! Chooses the policy of a command, and keeps a class from being graded in two ways.
 
-use super::copies::fingerprint::hash_of;
 use super::results::sheet::{Grade, PartGrade};
 use super::rules::GradingRules;
 use super::rules::seeds::first_seeds;
 use super::students::rows::Work;
 use super::{Arguments, print_notice};
 use course::{Course, Part};
+use flate2::Crc;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::Path;
 
 /// How a part was graded.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(tag = "name", rename_all = "lowercase")]
-pub enum Policy {
-    /// The checksum tells seeds apart, but is too short to reveal one.
-    Recommended {
-        checksum: Option<u16>,
-    },
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub struct Policy {
+    name: Kind,
+    /// Tells seeds and other settings apart, but is too short to reveal a drawn seed.
+    checksum: u16,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Kind {
+    Recommended,
     Mit,
     /// The staff's own.
     File,
 }
 
-impl Policy {
-    const RECOMMENDED: Policy = Policy::Recommended { checksum: None };
-
+impl Kind {
     /// Reads a value of `RULES`.
-    pub fn named(word: &Path) -> Option<Policy> {
+    pub fn named(word: &Path) -> Option<Kind> {
         match word.to_str()? {
-            "recommended" => Some(Policy::RECOMMENDED),
-            "mit" => Some(Policy::Mit),
+            "recommended" => Some(Kind::Recommended),
+            "mit" => Some(Kind::Mit),
             _ => None,
         }
     }
 
-    pub fn of(rules: &GradingRules, part: &Part) -> Policy {
-        match &rules.recommended {
-            Some(seeds) => {
-                Policy::Recommended { checksum: Some(hash_of(seeds.get(&part.name)) as u16) }
-            }
-            None if rules.is_of_file => Policy::File,
-            None => Policy::Mit,
-        }
-    }
-
-    /// Returns the policy of a saved part, unless no tests have decided its points.
-    fn of_saved(grade: &PartGrade, course: &Course) -> Option<Policy> {
+    /// Returns the kind of a saved part's policy, unless no tests have decided its points.
+    fn of_saved(grade: &PartGrade, course: &Course) -> Option<Kind> {
         grade.tests.first()?;
         // The grades of 2027.1 and earlier do not name their policy, but their tests show it.
-        let mut owners = grade.tests.iter().filter_map(|test| course.test(&test.test));
+        let mut owners = grade.tests.iter().filter_map(|test| Some(course.test(&test.test)?.0));
+        let is_extra = |owner: &Part| owner.name != grade.part && owner.in_course() == grade.part;
         Some(match grade.policy {
-            Some(policy) => policy,
-            None if owners
-                .any(|(owner, _)| owner.name != grade.part && owner.in_course() == grade.part) =>
-            {
-                Policy::RECOMMENDED
-            }
-            None if grade.tests.iter().any(|test| test.runs > 1) => Policy::File,
-            None => Policy::Mit,
+            Some(policy) => policy.name,
+            None if owners.any(is_extra) => Kind::Recommended,
+            None if grade.tests.iter().any(|test| test.runs > 1) => Kind::File,
+            None => Kind::Mit,
         })
-    }
-
-    fn kind(self) -> Policy {
-        if let Policy::Recommended { .. } = self { Policy::RECOMMENDED } else { self }
     }
 
     fn describe(self) -> &'static str {
         match self {
-            Policy::Recommended { .. } => "RULES=recommended",
-            Policy::Mit => "RULES=mit",
-            Policy::File => "a file of rules",
+            Kind::Recommended => "RULES=recommended",
+            Kind::Mit => "RULES=mit",
+            Kind::File => "a file of rules",
         }
+    }
+}
+
+impl Policy {
+    pub fn of(rules: &GradingRules, part: &Part) -> Policy {
+        let (name, settings) = match &rules.recommended {
+            Some(seeds) => (Kind::Recommended, format!("{:?}", seeds.get(&part.name))),
+            None if rules.is_of_file => (Kind::File, rules.describe_for(part)),
+            None => (Kind::Mit, String::new()),
+        };
+        let mut crc = Crc::new();
+        crc.update(settings.as_bytes());
+        Policy { name, checksum: crc.sum() as u16 }
     }
 }
 
@@ -80,16 +78,16 @@ impl Policy {
 struct Saved<'s> {
     row: &'s str,
     grade: &'s PartGrade,
-    policy: Policy,
+    kind: Kind,
 }
 
 impl Saved<'_> {
     fn fits(&self, policy: Policy) -> bool {
-        let is_unrecorded = self.grade.policy.is_none();
-        // A file of rules may ask for a single run too.
-        self.policy == policy
-            || is_unrecorded && self.policy == policy.kind()
-            || is_unrecorded && (self.policy, policy) == (Policy::Mit, Policy::File)
+        match self.grade.policy {
+            Some(own) => own == policy,
+            // A file of rules may ask for a single run too.
+            None => self.kind == policy.name || (self.kind, policy.name) == (Kind::Mit, Kind::File),
+        }
     }
 }
 
@@ -107,18 +105,18 @@ pub fn settle(
     let is_of_command = |saved: &&Saved| parts.iter().any(|part| part.name == saved.grade.part);
     let own = Vec::from_iter(all.iter().filter(is_of_command));
     if works.is_empty() {
-        return refuse_mixed_seeds(&own);
+        return refuse_mixture(&own);
     }
     let chosen = match arguments.named_policy() {
-        Some(policy) => policy,
-        None if rules.is_of_file => Policy::File,
-        None if own.is_empty() => continued(all.iter()),
-        None => continued(own.iter().copied()),
+        Some(kind) => kind,
+        None if rules.is_of_file => Kind::File,
+        None if own.is_empty() => continued(&Vec::from_iter(&all))?,
+        None => continued(&own)?,
     };
-    let replaces_all = arguments.is_forced && arguments.student.is_none();
-    if chosen == Policy::RECOMMENDED {
+    if chosen == Kind::Recommended {
         refuse_extras(&parts)?;
-        let seeded = own.iter().filter(|saved| saved.policy.kind() == chosen && !replaces_all);
+        let seeded = own.iter().filter(|saved| saved.kind == chosen);
+        let seeded = seeded.filter(|_| !arguments.is_forced || arguments.student.is_some());
         let seeded = Vec::from_iter(seeded.map(|saved| saved.grade.part.as_str()));
         rules.recommended = Some(first_seeds(course, &parts, &seeded, out)?);
     }
@@ -126,8 +124,8 @@ pub fn settle(
     for part in &parts {
         let policy = Policy::of(rules, part);
         for saved in own.iter().filter(|it| it.grade.part == part.name && !it.fits(policy)) {
-            let is_named = arguments.rules.is_some() || saved.policy.kind() == chosen;
-            if !is_named || !(replaces_all || is_tested(saved.row)) {
+            let is_meant = arguments.rules.is_some() || saved.kind == chosen;
+            if !is_meant || !is_tested(saved.row) {
                 return Err(refusal(saved, chosen));
             }
         }
@@ -137,18 +135,23 @@ pub fn settle(
 
 fn saved_parts<'g>(grade: &'g Grade, course: &'g Course) -> impl Iterator<Item = Saved<'g>> {
     grade.parts.iter().filter_map(|part| {
-        Some(Saved { row: &grade.name, grade: part, policy: Policy::of_saved(part, course)? })
+        Some(Saved { row: &grade.name, grade: part, kind: Kind::of_saved(part, course)? })
     })
 }
 
-/// Returns the policy for a command that names none.
-fn continued<'s>(saved: impl Iterator<Item = &'s Saved<'s>>) -> Policy {
-    let kinds = Vec::from_iter(saved.map(|saved| saved.policy.kind()));
-    if kinds.contains(&Policy::RECOMMENDED) || !kinds.contains(&Policy::Mit) {
-        return Policy::RECOMMENDED;
+/// Returns the policy for a command that names none. In a folder of 2027.1 or earlier, such a
+/// command has always run each test once.
+fn continued(saved: &[&Saved]) -> Result<Kind, String> {
+    if saved.is_empty() || saved.iter().any(|it| it.kind == Kind::Recommended) {
+        return Ok(Kind::Recommended);
     }
-    print_notice("the saved grades come from one run of each test, so this command uses RULES=mit");
-    Policy::Mit
+    if saved.iter().all(|it| it.kind == Kind::File && it.grade.policy.is_some()) {
+        return Err(String::from(
+            "the saved grades come from a file of rules: set RULES to a file, or to recommended",
+        ));
+    }
+    print_notice("this command uses RULES=mit, to match the saved grades");
+    Ok(Kind::Mit)
 }
 
 fn refuse_extras(parts: &[&Part]) -> Result<(), String> {
@@ -157,15 +160,15 @@ fn refuse_extras(parts: &[&Part]) -> Result<(), String> {
     Err(format!("the recommended policy includes {name} in {part}: name only {part}"))
 }
 
-/// Folders that were copied together may come from jobs that have each drawn their own seeds.
-fn refuse_mixed_seeds(saved: &[&Saved]) -> Result<(), String> {
+/// A change of the policy may have been interrupted, or folders may have been copied together.
+fn refuse_mixture(saved: &[&Saved]) -> Result<(), String> {
     let mut first = BTreeMap::new();
-    for one in saved.iter().filter(|it| it.policy != it.policy.kind()) {
+    for one in saved.iter().filter(|it| it.grade.policy.is_some()) {
         let other = first.entry(&one.grade.part).or_insert(one);
-        if other.policy != one.policy {
+        if other.grade.policy != one.grade.policy {
             return Err(format!(
-                "{} and {} were graded in {} with different seeds: repeat this command with the \
-                 whole class in DIRS",
+                "{} and {} were graded in {} with different seeds or policies: repeat this command \
+                 with the whole class in DIRS",
                 other.row, one.row, one.grade.part
             ));
         }
@@ -173,18 +176,15 @@ fn refuse_mixed_seeds(saved: &[&Saved]) -> Result<(), String> {
     Ok(())
 }
 
-fn refusal(Saved { row, grade, policy }: &Saved, chosen: Policy) -> String {
-    let part = &grade.part;
-    if policy.kind() == chosen {
-        return format!(
-            "{row} was graded in {part} with other seeds than those in .seeds.toml: add that upload \
-             to DIRS, or remove the folder {row} from OUT"
-        );
-    }
+fn refusal(Saved { row, grade, kind }: &Saved, chosen: Kind) -> String {
+    let how = match kind {
+        _ if *kind != chosen => format!("by {}", kind.describe()),
+        Kind::File => String::from("by other rules"),
+        _ => String::from("with other seeds"),
+    };
     format!(
-        "{row} was graded in {part} by {}. Use that policy again, or grade the whole class with {} \
-         and FORCE=1",
-        policy.describe(),
-        chosen.describe()
+        "{row} was graded in {} {how}. Grade in that way again. Or set RULES, and put the whole \
+         class into DIRS; if a student has left, remove their folder from OUT",
+        grade.part
     )
 }

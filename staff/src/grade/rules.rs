@@ -280,6 +280,13 @@ impl GradingRules {
             .then(|| format!("the policy replaces the course's points: {replaced}"))
     }
 
+    /// Returns everything that decides a part's points. Saved grades have a checksum of this text.
+    pub fn describe_for(&self, part: &Part) -> String {
+        let Scoring { points, above, power, each, .. } = self.scoring_for(part);
+        let batches = self.run_batches(&[part]);
+        format!("{:?}", (batches, self.time_limit, points, above, power, each))
+    }
+
     pub fn seeds(&self) -> Option<Seeds> {
         self.seeds.as_ref()?.parse().ok()
     }

@@ -112,10 +112,8 @@ fn points_under_another_maximum_are_not_exported() {
     assert!(!office.at("out/gradebook.csv").exists());
     assert_eq!(office.read("out/gradebook.csv.~1~"), earlier);
 
-    let said = office.grade("--rules=fifty.toml c/a_11_501_raft.zip --force --roster=r.csv", 64);
-    assert!(said.contains("out of 100 for B_12."), "{said}");
+    let said = office.grade("--rules=fifty.toml c --roster=r.csv", 0);
     assert!(said.contains("for A_11 was made when the part had another maximum"), "{said}");
-    office.grade("--rules=fifty.toml c --roster=r.csv", 0);
     assert!(office.read("out/gradebook.csv").contains("B,12,S,50\n"));
 }
 

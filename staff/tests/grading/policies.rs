@@ -64,9 +64,10 @@ fn a_folder_keeps_its_policy_until_the_whole_class_gets_another() {
     }
     assert_eq!(office.column("2B"), ["100", "100"]);
 
-    for command in
-        ["--part=2B --rules=recommended a", "--part=2B --rules=recommended a b --student=a --force"]
-    {
+    for command in [
+        "--part=2B --rules=recommended a --force",
+        "--part=2B --rules=recommended a b --student=a --force",
+    ] {
         assert!(office.grade(command, 64).contains("b was graded in 2B by RULES=mit"));
     }
     office.grade(&format!("--part=2B {RECOMMENDED}"), 0);
@@ -75,12 +76,16 @@ fn a_folder_keeps_its_policy_until_the_whole_class_gets_another() {
 }
 
 #[test]
-fn a_forgotten_file_of_rules_changes_no_grade() {
-    let office = Office::with(&[("a", "hunt_2b=fail")]);
+fn a_forgotten_or_changed_file_of_rules_changes_no_grade() {
+    let office = Office::with(&[("a", "hunt_2b=fail"), ("b", "")]);
     office.write("grade.toml", "parts = ['2B']\nruns = 1");
-    office.grade("--rules=grade.toml a", 0);
-    assert!(office.grade_by_default("--part=2B a --force", 64).contains("by a file of rules"));
-    assert_eq!(office.column("2B"), ["100"]);
+    office.grade("--rules=grade.toml a b", 0);
+    for command in ["--part=2B a b --force", "--part=2C a b"] {
+        assert!(office.grade_by_default(command, 64).contains("from a file of rules"));
+    }
+    office.write("grade.toml", "parts = ['2B']\nruns = 2");
+    assert!(office.grade("--rules=grade.toml a", 64).contains("b was graded in 2B by other rules"));
+    assert_eq!(office.column("2B"), ["100", "100"]);
 }
 
 #[test]

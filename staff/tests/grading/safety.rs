@@ -71,14 +71,22 @@ fn only_the_owner_can_read_the_seeds() {
 
 #[test]
 fn a_row_is_never_named_after_a_crate_or_a_class() {
-    let office = Office::with(&[("class/ann", ""), ("cs425/ben", ""), ("cy/my-raft", "")]);
+    let office = Office::with(&[
+        ("class/ann", ""),
+        ("cs425/ben", ""),
+        ("cy/my-raft", ""),
+        ("2a/dan-2a", ""),
+        ("late/eve-late", ""),
+        ("fay/fay-raft", ""),
+    ]);
     for upload in ["class/ann/raft", "class/ann/raft/src", "cy/my-raft"] {
         let said = office.grade(&format!("--part=2A {upload}"), 64);
         assert!(said.contains("is not the name of a student"), "{said}");
     }
     assert!(office.grade("--part=2A cs425", 64).contains(r#"STUDENT="cs425" or STUDENT="ben""#));
-    for uploads in ["class", "cs425 --student=ben", "cs425", "cy"] {
+    office.grade("--part=2A late", 64);
+    for uploads in ["2a", "fay", "class", "cs425 --student=ben", "cs425", "cy"] {
         office.grade(&format!("--part=2A {uploads}"), 0);
     }
-    assert_eq!(office.column("name"), ["ann", "ben", "cy"]);
+    assert_eq!(office.column("name"), ["ann", "ben", "cy", "dan-2a", "fay"]);
 }

@@ -24,8 +24,8 @@ pub struct Row {
     pub(crate) commands: &'static str,
     pub(crate) commands_of_flags: &'static str,
     pub(crate) inherited: Inherited,
-    /// Whether it deletes data, hands out solutions or weakens a test. A forgotten `export` must not
-    /// do that, so with make's words it counts only on the command line.
+    /// Whether it deletes data, hands out solutions or weakens a test. A forgotten `export` must
+    /// not do that, so with make's words it counts only on the command line.
     pub(crate) is_risky: bool,
     /// Whether the value stands for the words after the command.
     pub(crate) is_for_words: bool,

@@ -1,6 +1,6 @@
 //! Keeps a grade from being stored under a name that is not a student's.
 
-use crate::grade::names::lowercase;
+use crate::grade::names::{lowercase, words};
 use crate::grade::students::roster::Roster;
 use crate::grade::students::rows::{Row, Work};
 use crate::grade::uploads::files::name_without_archive_ending;
@@ -31,7 +31,9 @@ impl KnownNames<'_> {
             return Ok(true);
         }
         // Archives often repeat their name: `ann.zip` contains `ann-raft`.
-        if lowercase(&inner).contains(&lowercase(&outer)) {
+        let inner_words = words(&lowercase(&inner));
+        let addition = inner_words.strip_prefix(&words(&lowercase(&outer))[..]);
+        if addition.is_some_and(|words| words.is_empty() || names_nobody(&words.join(" "))) {
             return Ok(false);
         }
         Err(format!(

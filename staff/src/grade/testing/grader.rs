@@ -74,8 +74,14 @@ impl<'g> Grader<'g> {
         }
     }
 
-    /// Grades all submissions, `jobs` at a time.
-    pub fn grade_all(&self, all: &[Work], jobs: usize) -> Vec<Graded> {
+    /// Grades all submissions of this command's share, `jobs` at a time.
+    pub fn grade_all(&self, works: &[Work], jobs: usize) -> Vec<Graded> {
+        let mut all = Vec::from_iter(works);
+        if let Some(RunShare { number, of }) = self.share {
+            // Each job must see the same order, however its shell has sorted the uploads.
+            all.sort_by_key(|work| &work.handed_in.name);
+            all = all.into_iter().skip(number as usize - 1).step_by(of as usize).collect();
+        }
         let workers = (0..jobs).map(|number| Worker { number, tester: None });
         let graded = parallel::map_with(all, workers, |worker, work| {
             let tested = self.grade_work(work, worker);

@@ -292,9 +292,10 @@ impl<'s> Tester<'s> {
         let optimized = self.build_setting();
         let mut found = Vec::new();
         for batch in rules.run_batches(parts) {
+            let so_far = Results::with_chance_excused(&found);
             let open: Vec<String> = parts
                 .iter()
-                .flat_map(|part| sheet::tests_that_can_score(part, rules, &found))
+                .flat_map(|part| sheet::tests_that_can_score(part, rules, &so_far))
                 .collect();
             if open.is_empty() {
                 break;
@@ -311,7 +312,6 @@ impl<'s> Tester<'s> {
             let made = self.work_tree.run_make_tests(&arguments, &open, &variables);
             let (mut results, said) = made.map_err(|said| self.redact_for_student(&said))?;
             results.edit_texts(|text| self.paths.hide(text));
-            results.excuse_chance();
             // If the runs show which tests the machine has spoiled, the other parts still count.
             let names_fault = results.all().any(|(_, run)| run.verdict == RunVerdict::Kit);
             match results.ended.as_str() {
@@ -320,7 +320,7 @@ impl<'s> Tester<'s> {
                 _ => return Err(self.redact_for_student(&said)),
             }
         }
-        Ok(found)
+        Ok(Results::with_chance_excused(&found))
     }
 
     fn build_setting(&self) -> String {

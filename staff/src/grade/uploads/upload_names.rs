@@ -173,8 +173,12 @@ pub fn names_nobody(name: &str) -> bool {
     ];
     let name = name.to_lowercase();
     let words = Vec::from_iter(name.split(SEPARATORS).filter(|word| !word.is_empty()));
+    let is_part = |word: &str| matches!(word.as_bytes(), [b'1'..=b'6', b'a'..=b'd']);
     let is_general = |word: &&str| {
-        GENERAL.contains(word) || student_crates().contains(word) || names_only_work(word)
+        GENERAL.contains(word)
+            || student_crates().contains(word)
+            || names_only_work(word)
+            || is_part(word)
     };
     // On their own, these words may be a name.
     let is_addition = |word: &&str| VERSION_WORDS.contains(word) || ["my", "lab"].contains(word);

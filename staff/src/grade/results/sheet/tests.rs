@@ -131,11 +131,9 @@ fn a_few_failures_of_a_statistical_check_are_excused_and_no_others() {
         let cause = Some(Cause::new(CauseKind::Check, id, "why"));
         let mut runs = vec![Run { verdict: RunVerdict::Fail, cause, ..Run::default() }; failed];
         runs.resize(of, Run { verdict: RunVerdict::Pass, ..Run::default() });
-        let mut results = Results::of(&[("test", &runs)]);
-        results.excuse_chance();
-        assert_eq!(
-            results.all().filter(|(_, run)| run.verdict == RunVerdict::Pass).count(),
-            passed
-        );
+        let batches = [&runs[..1], &runs[1..]].map(|runs| Results::of(&[("test", runs)]));
+        let batches = Results::with_chance_excused(&batches);
+        let runs = batches.iter().flat_map(Results::all);
+        assert_eq!(runs.filter(|(_, run)| run.verdict == RunVerdict::Pass).count(), passed);
     }
 }
