@@ -15,7 +15,7 @@ use std::path::Path;
 use std::process::Command;
 
 /// Moves a folder of results out of Cargo's target directory, where earlier releases kept it. It
-/// does nothing if there is no such folder, and never joins two folders.
+/// does nothing if there is no such folder, and never merges two folders.
 pub fn rescue_folder(old: &Path, new: &Path) -> io::Result<()> {
     let names = format!("{} to {}", old.display(), new.display());
     let moved = match (new.exists(), old.exists()) {
