@@ -4,7 +4,7 @@ use crate::deserializer::Deserializer;
 use crate::error::{DecodeError, Problem};
 use crate::input::Input;
 use crate::legacy_fingerprint;
-use crate::shape::{FINGERPRINT_MARKER, Fingerprint, Shape};
+use crate::shape::{FINGERPRINT_MARKER, Fingerprint};
 use serde::de::DeserializeOwned;
 use std::any::type_name;
 
@@ -24,17 +24,27 @@ impl<'de> Decoder<'de> {
     #[inline]
     pub fn decode<T: DeserializeOwned>(&mut self) -> Result<T, DecodeError> {
         let name = type_name::<T>();
-        let mut ahead = self.input;
+        let mut start = self.input;
         let found =
-            ahead.read_fingerprint().map_err(|problem| decode_error(name, ahead, problem))?;
-        match T::deserialize(Deserializer::new(&mut ahead)) {
-            Ok(value) if fingerprint_matches(name, found, ahead.shape) => {
-                self.input = ahead;
-                Ok(value)
-            }
-            other => {
-                let reads = |zeros: Deserializer<'_, '_>| T::deserialize(zeros).is_ok();
-                Err(diagnose_mismatch(name, found, other.err(), [self.input, ahead], reads))
+            start.read_fingerprint().map_err(|problem| decode_error(name, start, problem))?;
+        let mut ahead = start;
+        loop {
+            match T::deserialize(Deserializer::new(&mut ahead)) {
+                Ok(value) if fingerprint_matches(name, found, &ahead) => {
+                    self.input = ahead;
+                    self.input.has_names = true;
+                    return Ok(value);
+                }
+                // The shapes on disks of kit 2027.1 and earlier have no names.
+                _ if ahead.has_names => {
+                    ahead = start;
+                    ahead.has_names = false;
+                }
+                other => {
+                    let inputs = [self.input, ahead];
+                    let reads = |zeros: Deserializer<'_, '_>| T::deserialize(zeros).is_ok();
+                    return Err(diagnose_mismatch(name, found, other.err(), inputs, reads));
+                }
             }
         }
     }
@@ -69,11 +79,12 @@ impl<'de> Decoder<'de> {
     }
 }
 
-/// Whether a value was written as the type with this name, given its fingerprint and the shape in
-/// which it was read.
+/// Whether a value was written as the type with this name, given its fingerprint and the input
+/// from which it was just read.
 #[inline]
-fn fingerprint_matches(name: &str, found: Fingerprint, shape: Shape) -> bool {
-    found == shape.fingerprint() || legacy_fingerprint::is_legacy_fingerprint(name, found)
+fn fingerprint_matches(name: &str, found: Fingerprint, input: &Input<'_>) -> bool {
+    found == input.shape.fingerprint()
+        || !input.has_names && legacy_fingerprint::is_legacy_fingerprint(name, found)
 }
 
 /// Returns the error for a value that could not be read, or that was written as another type.

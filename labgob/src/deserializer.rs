@@ -3,9 +3,12 @@
 use crate::error::Problem;
 use crate::input::Input;
 use crate::shape::{self, Shape};
-use serde::de::value::U32Deserializer;
-use serde::de::{self, DeserializeSeed, IntoDeserializer, Visitor};
+use serde::de::value::{StrDeserializer, U32Deserializer};
+use serde::de::{self, DeserializeSeed, Visitor};
 use serde::forward_to_deserialize_any;
+
+/// The names of a type's fields or variants, with their aliases, and without those that it skips.
+type Names = &'static [&'static str];
 
 /// Reads a value or a part of one, and stores its shape in the input.
 pub(crate) struct Deserializer<'a, 'de> {
@@ -25,16 +28,20 @@ impl<'a, 'de> Deserializer<'a, 'de> {
         Ok(Self { levels_left, ..self })
     }
 
-    /// Passes the parts of a compound value to `visit`. `left` is the number of parts, or of pairs.
+    /// Passes the parts of a compound value to `visit`. In a map, a pair counts as one part. Only
+    /// the parts of a struct have `names`.
     #[inline]
     fn read_compound<T>(
         self,
         parts_left: usize,
+        names: Names,
         mut shapes: shape::ShapeBuilder,
         visit: impl FnOnce(PartsAccess<'_, 'de>) -> Result<T, Problem>,
     ) -> Result<T, Problem> {
         let Self { input, levels_left } = self.one_level_deeper()?;
-        let value = visit(PartsAccess { input, levels_left, parts_left, shapes: &mut shapes })?;
+        let names = if input.has_names { names } else { &[] };
+        let parts = PartsAccess { input, levels_left, parts_left, names, shapes: &mut shapes };
+        let value = visit(parts)?;
         input.shape = shapes.shape();
         Ok(value)
     }
@@ -128,7 +135,7 @@ impl<'de> de::Deserializer<'de> for Deserializer<'_, 'de> {
     fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Problem> {
         let length = self.input.read_collection_length()?;
         let shapes = shape::ShapeBuilder::of_collection();
-        self.read_compound(length, shapes, |parts| visitor.visit_seq(parts))
+        self.read_compound(length, &[], shapes, |parts| visitor.visit_seq(parts))
     }
 
     #[inline]
@@ -137,9 +144,8 @@ impl<'de> de::Deserializer<'de> for Deserializer<'_, 'de> {
         length: usize,
         visitor: V,
     ) -> Result<V::Value, Problem> {
-        self.read_compound(length, shape::ShapeBuilder::of_fields(length), |parts| {
-            visitor.visit_seq(parts)
-        })
+        let shapes = shape::ShapeBuilder::of_fields(length);
+        self.read_compound(length, &[], shapes, |parts| visitor.visit_seq(parts))
     }
 
     #[inline]
@@ -156,27 +162,28 @@ impl<'de> de::Deserializer<'de> for Deserializer<'_, 'de> {
     fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Problem> {
         let length = self.input.read_collection_length()?;
         let shapes = shape::ShapeBuilder::of_collection();
-        self.read_compound(length, shapes, |parts| visitor.visit_map(parts))
+        self.read_compound(length, &[], shapes, |parts| visitor.visit_map(parts))
     }
 
     #[inline]
     fn deserialize_struct<V: Visitor<'de>>(
         self,
         _name: &'static str,
-        fields: &'static [&'static str],
+        fields: Names,
         visitor: V,
     ) -> Result<V::Value, Problem> {
-        self.deserialize_tuple(fields.len(), visitor)
+        let shapes = shape::ShapeBuilder::of_fields(fields.len());
+        self.read_compound(fields.len(), fields, shapes, |parts| visitor.visit_seq(parts))
     }
 
     #[inline]
     fn deserialize_enum<V: Visitor<'de>>(
         self,
         _name: &'static str,
-        _variants: &'static [&'static str],
+        variants: Names,
         visitor: V,
     ) -> Result<V::Value, Problem> {
-        visitor.visit_enum(self)
+        visitor.visit_enum(EnumAccess { reader: self, variants })
     }
 
     #[cold]
@@ -197,6 +204,8 @@ struct PartsAccess<'a, 'de> {
     input: &'a mut Input<'de>,
     levels_left: usize,
     parts_left: usize,
+    /// The names of the fields that are left.
+    names: Names,
     shapes: &'a mut shape::ShapeBuilder,
 }
 
@@ -227,6 +236,10 @@ impl<'de> de::SeqAccess<'de> for PartsAccess<'_, 'de> {
     ) -> Result<Option<S::Value>, Problem> {
         let element = self.read_next_part(seed)?;
         if element.is_some() {
+            if let [name, others @ ..] = self.names {
+                self.shapes.add(Shape::of_name(name));
+                self.names = others;
+            }
             self.shapes.add(self.input.shape);
         }
         Ok(element)
@@ -264,15 +277,43 @@ impl<'de> de::MapAccess<'de> for PartsAccess<'_, 'de> {
     }
 }
 
-impl<'de> de::EnumAccess<'de> for Deserializer<'_, 'de> {
-    type Error = Problem;
-    type Variant = Self;
+struct EnumAccess<'a, 'de> {
+    reader: Deserializer<'a, 'de>,
+    variants: Names,
+}
 
+impl<'a, 'de> de::EnumAccess<'de> for EnumAccess<'a, 'de> {
+    type Error = Problem;
+    type Variant = Deserializer<'a, 'de>;
+
+    /// Leaves the start of the variant's shape in the input.
     #[inline]
-    fn variant_seed<S: DeserializeSeed<'de>>(self, seed: S) -> Result<(S::Value, Self), Problem> {
-        let index: U32Deserializer<Problem> =
-            self.input.read_primitive::<u32>()?.into_deserializer();
-        Ok((seed.deserialize(index)?, self))
+    fn variant_seed<S: DeserializeSeed<'de>>(
+        self,
+        seed: S,
+    ) -> Result<(S::Value, Self::Variant), Problem> {
+        let input = &mut *self.reader.input;
+        let index = input.read_primitive()?;
+        let variant = if input.has_names {
+            // An alias has a place among the names, but no number. So the type chooses its variant
+            // by the same name that the fingerprint checks.
+            let name = name_of_variant(self.variants, index)?;
+            input.shape = Shape::of_variant(name);
+            seed.deserialize(StrDeserializer::<Problem>::new(name))
+        } else {
+            input.shape = Shape::VARIANT;
+            seed.deserialize(U32Deserializer::<Problem>::new(index))
+        };
+        Ok((variant?, self.reader))
+    }
+}
+
+/// Refuses a name that an earlier variant has too, because the type would choose that one.
+#[inline]
+fn name_of_variant(variants: Names, index: u32) -> Result<&'static str, Problem> {
+    match variants.split_at_checked(index as usize) {
+        Some((earlier, [name, ..])) if !earlier.contains(name) => Ok(name),
+        _ => Err(Problem::ForeignType),
     }
 }
 
@@ -281,15 +322,15 @@ impl<'de> de::VariantAccess<'de> for Deserializer<'_, 'de> {
 
     #[inline]
     fn unit_variant(self) -> Result<(), Problem> {
-        self.input.shape = Shape::VARIANT;
         Ok(())
     }
 
     #[inline]
     fn newtype_variant_seed<S: DeserializeSeed<'de>>(self, seed: S) -> Result<S::Value, Problem> {
         let Self { input, levels_left } = self.one_level_deeper()?;
+        let variant = input.shape;
         let value = seed.deserialize(Deserializer { input, levels_left })?;
-        input.shape = Shape::VARIANT.wrapping(input.shape);
+        input.shape = variant.wrapping(input.shape);
         Ok(value)
     }
 
@@ -299,16 +340,17 @@ impl<'de> de::VariantAccess<'de> for Deserializer<'_, 'de> {
         length: usize,
         visitor: V,
     ) -> Result<V::Value, Problem> {
-        let shapes = shape::ShapeBuilder::of_variant(length);
-        self.read_compound(length, shapes, |parts| visitor.visit_seq(parts))
+        let shapes = shape::ShapeBuilder::of_variant(self.input.shape, length);
+        self.read_compound(length, &[], shapes, |parts| visitor.visit_seq(parts))
     }
 
     #[inline]
     fn struct_variant<V: Visitor<'de>>(
         self,
-        fields: &'static [&'static str],
+        fields: Names,
         visitor: V,
     ) -> Result<V::Value, Problem> {
-        self.tuple_variant(fields.len(), visitor)
+        let shapes = shape::ShapeBuilder::of_variant(self.input.shape, fields.len());
+        self.read_compound(fields.len(), fields, shapes, |parts| visitor.visit_seq(parts))
     }
 }

@@ -30,7 +30,7 @@ pub enum Problem {
         /// The length that the input claims.
         claimed: u64,
     },
-    /// The value was encoded as another type, or with other fields.
+    /// The value was encoded as another type, or with other fields or variants.
     ForeignType,
     /// The value nests deeper than [`MAX_DEPTH`](crate::MAX_DEPTH).
     TooDeep,
@@ -72,8 +72,8 @@ impl Display for Problem {
             }
             Self::ForeignType => write!(
                 f,
-                "the value here was encoded as another type, or one side skips a field (serde's \
-                 skip_serializing, skip_deserializing)"
+                "the value here was encoded as another type, or with other fields or variants \
+                 (check their names, their order, and serde's skip and alias)"
             ),
             Self::TooDeep => {
                 write!(f, "the value is nested too deeply (limit {} levels)", crate::MAX_DEPTH)

@@ -29,11 +29,14 @@ pub(crate) struct Input<'de> {
     elements_left: usize,
     /// The shape of the value that was read last.
     pub(crate) shape: Shape,
+    /// Whether that shape includes the names of fields and variants.
+    pub(crate) has_names: bool,
 }
 
 impl<'de> Input<'de> {
     pub(crate) fn new(bytes: &'de [u8]) -> Self {
-        Self { unread: bytes, length: bytes.len(), elements_left: bytes.len(), shape: Shape::UNIT }
+        let length = bytes.len();
+        Self { unread: bytes, length, elements_left: length, shape: Shape::UNIT, has_names: true }
     }
 
     pub(crate) fn position(&self) -> usize {

@@ -1,10 +1,11 @@
-//! The shape of a value: the kinds of its parts, independent of the names of its types. The
-//! serializer and the deserializer each compute it while they traverse the value.
+//! The shape of a value: the kinds of its parts, and the names of its fields and variants, but not
+//! of its types. The serializer and the deserializer each compute it while they traverse the value.
 //!
 //! **Shapes are equal if the bytes mean the same.** A reference, a `Box` and a newtype leave no
-//! trace in the bytes, so they have the shape of their content. A struct has the shape of a tuple
-//! of its fields. All collections are alike. A byte string is a collection of bytes, since a type
-//! may serialize itself as one and deserialize itself as the other.
+//! trace in the bytes, so they have the shape of their content. All collections are alike. A byte
+//! string is a collection of bytes, since a type may serialize itself as one and deserialize itself
+//! as the other. The bytes number the fields and the variants, and serde's attributes can give the
+//! two sides different numbers. So only the names show what the bytes mean.
 //!
 //! **A shape has two halves.** The lower half, the frame, is the same for all values of a type: it
 //! omits the content of an `Option`, an enum or a collection. The upper half covers everything. One
@@ -20,9 +21,6 @@
 //! Two different shapes have the same fingerprint with a probability of 2^-24. If they have the
 //! same frame, as two lists do, the probability is 2^-16. If a value cannot be read at all, its
 //! frame still distinguishes another type from damaged bytes.
-//!
-//! Kit 2026.2 wrote a hash of the type's name instead. Its disks must still open
-//! (`legacy_fingerprint.rs`).
 
 /// The bytes that precede each value.
 pub(crate) type Fingerprint = [u8; 4];
@@ -36,6 +34,8 @@ pub(crate) struct Shape(u64);
 
 /// The bits of the frame.
 const FRAME_MASK: u64 = 0xffff_ffff;
+
+const MULTIPLIER: u64 = 0x9e37_79b9_7f4a_7c15;
 
 macro_rules! shapes {
     ($($name:ident = $kind:literal),* $(,)?) => {
@@ -57,10 +57,28 @@ impl Shape {
         Self(0xcbf2_9ce4_8422_2325).followed_by(Self(kind * 0x0001_0001_0001_0001))
     }
 
+    /// Returns the part that stands for the name of a field or a variant.
+    #[inline]
+    pub(crate) const fn of_name(name: &str) -> Self {
+        let (mut shape, mut bytes) = (Self::TEXT, name.as_bytes());
+        // An iterator would take several times as long in an unoptimized build.
+        while let [byte, rest @ ..] = bytes {
+            shape.0 = (shape.0 ^ *byte as u64).wrapping_mul(MULTIPLIER);
+            bytes = rest;
+        }
+        shape
+    }
+
+    /// Starts the shape of an enum's variant.
+    #[inline]
+    pub(crate) const fn of_variant(name: &str) -> Self {
+        Self::VARIANT.wrapping(Self::of_name(name))
+    }
+
     /// Adds a part that all values of the type have.
     #[inline]
     const fn followed_by(self, part: Self) -> Self {
-        Self((self.0 ^ part.0).wrapping_mul(0x9e37_79b9_7f4a_7c15))
+        Self((self.0 ^ part.0).wrapping_mul(MULTIPLIER))
     }
 
     /// Adds a part that other values of the type may lack.
@@ -123,10 +141,10 @@ impl ShapeBuilder {
         Self::new(Role::Fields, Shape::FIELDS.followed_by(Shape(count as u64)))
     }
 
-    /// Starts the shape of an enum's variant.
+    /// Starts the shape of a variant that has fields.
     #[inline]
-    pub(crate) fn of_variant(count: usize) -> Self {
-        Self::new(Role::FieldsOfVariant, Shape::VARIANT.wrapping(Self::of_fields(count).so_far))
+    pub(crate) fn of_variant(variant: Shape, count: usize) -> Self {
+        Self::new(Role::FieldsOfVariant, variant.wrapping(Self::of_fields(count).so_far))
     }
 
     /// Starts the shape of a collection.

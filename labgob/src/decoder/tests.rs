@@ -127,8 +127,8 @@ fn a_field_skipped_on_one_side_is_refused() {
     assert_eq!(
         format!("{error:?}"),
         "expected labgob::decoder::tests::a_field_skipped_on_one_side_is_refused::Unread but \
-         stopped at byte 0 of 7: the value here was encoded as another type, or one side skips a \
-         field (serde's skip_serializing, skip_deserializing)"
+         stopped at byte 0 of 7: the value here was encoded as another type, or with other \
+         fields or variants (check their names, their order, and serde's skip and alias)"
     );
 }
 

@@ -28,10 +28,6 @@ fn what_leaves_no_trace_in_the_bytes_makes_no_difference() {
         shape(&(1_u64, Some("text"), [2_u32])) // an array has no length before it
     });
     assert_eq!(shape(&(Arc::new(Term(1)), Some("text"), BTreeSet::from([2_u32]))), expected);
-    assert_eq!(
-        shape(&Entry { term: Term(1), command: vec![3] }),
-        shape(&(1_u64, [3_u8].as_slice()))
-    );
     assert_eq!(shape(&BTreeMap::from([(1_u8, 'a')])), shape(&vec![(1_u8, 'a')]));
     assert_eq!(shape(&bytes::Bytes::from(vec![7, 8])), shape(&vec![7_u8, 8]));
 }
