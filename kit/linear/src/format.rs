@@ -66,8 +66,8 @@ pub struct Malformed {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NotRepresentable(String);
 
-/// Reads a file in any of the formats and encodings. Its registers must contain integers;
-/// [`File::read`] also accepts strings. A read without a value counts as pending.
+/// Reads a file in any of the formats. Its registers must contain integers;
+/// [`File::read`] also accepts strings.
 #[inline]
 pub fn read(bytes: &[u8], cas: FailedCas) -> Result<Recording, Malformed> {
     File::read(bytes, cas)?.into_recording()

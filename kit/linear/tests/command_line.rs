@@ -97,6 +97,15 @@ fn a_verdict_alone_is_one_line() {
 }
 
 #[test]
+fn a_file_beyond_the_limit_is_refused() {
+    let directory = directory("large");
+    fs::File::create(directory.join("large")).unwrap().set_len((512 << 20) + 1).unwrap();
+    let (code, _, complaints) = run(&directory, "large");
+    fs::remove_file(directory.join("large")).unwrap();
+    assert!(code == Some(64) && complaints.contains("more than 512 MiB"), "{complaints}");
+}
+
+#[test]
 fn a_file_that_cannot_be_read_is_named_and_the_others_are_judged() {
     let directory = directory("unreadable");
     fs::create_dir(directory.join("nothing")).unwrap();
@@ -160,8 +169,8 @@ fn a_conversion_keeps_the_verdict_without_any_option() {
     let directory = directory("verdicts");
     for (source, verdict) in [
         ("read-null.json", 1),
-        ("read-nil.edn", 0),
-        ("--nil-read empty read-nil.edn", 1),
+        ("read-nil.edn", 1),
+        ("--nil-read unknown read-nil.edn", 0),
         ("failed-cas.log", 0),
         ("--failed-cas compared failed-cas.log", 1),
     ] {

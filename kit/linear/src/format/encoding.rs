@@ -1,7 +1,8 @@
-//! Decodes a file to text, in the encodings that editors and other systems use.
+//! Decodes a file to text.
 
 use super::Malformed;
 use super::log::LogEvent;
+use encoding_rs::UTF_8;
 use std::borrow::Cow;
 use std::char::REPLACEMENT_CHARACTER;
 
@@ -14,8 +15,8 @@ const COMPRESSORS: [(&[u8], &str); 5] = [
     (b"PK\x03\x04", "unzip -p"),
 ];
 
-/// Decodes UTF-8 or UTF-16, with or without a byte order mark. Bytes that are not UTF-8 become
-/// U+FFFD, and the second result then describes the first of them.
+/// Decodes UTF-8, or UTF-16 with a byte order mark. Other bytes become U+FFFD, and the second
+/// result then describes the first of them.
 #[inline]
 pub(super) fn decode(bytes: &[u8]) -> Result<(Cow<'_, str>, Option<Malformed>), Malformed> {
     if let Some((_, program)) = COMPRESSORS.iter().find(|(start, _)| bytes.starts_with(start)) {
@@ -24,24 +25,20 @@ pub(super) fn decode(bytes: &[u8]) -> Result<(Cow<'_, str>, Option<Malformed>), 
         );
         return Err(Malformed::at(1, problem));
     }
-    let mut damage = None;
-    let text = match bytes {
-        [0xFF, 0xFE, rest @ ..] => decode_utf_16(rest, u16::from_le_bytes)?,
-        [0xFE, 0xFF, rest @ ..] => decode_utf_16(rest, u16::from_be_bytes)?,
-        // A history begins with an ASCII character, so the position of the zero byte shows the byte
-        // order.
-        [first, 0, ..] if *first != 0 => decode_utf_16(bytes, u16::from_le_bytes)?,
-        [0, second, ..] if *second != 0 => decode_utf_16(bytes, u16::from_be_bytes)?,
-        _ => {
-            let bytes = bytes.strip_prefix(b"\xEF\xBB\xBF").unwrap_or(bytes);
-            decode_utf_8(bytes).unwrap_or_else(|malformed| {
-                damage = Some(malformed);
-                String::from_utf8_lossy(bytes)
-            })
-        }
-    };
-    let has_old_line_ends = text.contains('\r') && !text.contains('\n');
-    Ok((if has_old_line_ends { Cow::Owned(text.replace('\r', "\n")) } else { text }, damage))
+    let (mut text, encoding, is_damaged) = UTF_8.decode(bytes);
+    if text.chars().take(2).any(|character| character == '\0') {
+        let problem = "the file is binary, or UTF-16 without a byte order mark: save it as UTF-8";
+        return Err(Malformed::at(1, problem));
+    }
+    if text.contains('\r') && !text.contains('\n') {
+        text = Cow::Owned(text.replace('\r', "\n"));
+    }
+    let damage = is_damaged.then(|| {
+        let before = text.lines().take_while(|line| !line.contains(REPLACEMENT_CHARACTER));
+        let problem = format!("a byte is not {}: save the file as UTF-8", encoding.name());
+        Malformed::at(before.count() as u64 + 1, problem)
+    });
+    Ok((text, damage))
 }
 
 /// Refuses an operation in which [`decode`] has replaced bytes, because different values would then
@@ -57,28 +54,4 @@ pub(super) fn reject_undecodable_operations(entries: &[LogEvent<'_>]) -> Result<
     };
     let problem = "a byte of this operation is not UTF-8: save the file as UTF-8";
     entries.iter().find(is_replaced).map_or(Ok(()), |entry| Err(Malformed::at(entry.line, problem)))
-}
-
-#[inline]
-fn decode_utf_8(bytes: &[u8]) -> Result<Cow<'_, str>, Malformed> {
-    std::str::from_utf8(bytes).map(Cow::Borrowed).map_err(|error| {
-        let before = &bytes[..error.valid_up_to()];
-        let line = 1 + before.iter().filter(|&&byte| byte == b'\n').count() as u64;
-        let byte = bytes[error.valid_up_to()];
-        let problem = format!("byte 0x{byte:02X} is not UTF-8: save the file as UTF-8");
-        Malformed::at(line, problem)
-    })
-}
-
-#[inline]
-fn decode_utf_16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<Cow<'static, str>, Malformed> {
-    let units = bytes.chunks_exact(2).map(|pair| unit([pair[0], pair[1]]));
-    let mut text = String::with_capacity(bytes.len() / 2);
-    for decoded in char::decode_utf16(units) {
-        text.push(decoded.map_err(|_| {
-            let line = 1 + text.matches('\n').count() as u64;
-            Malformed::at(line, "this is not UTF-16: save the file as UTF-8")
-        })?);
-    }
-    Ok(Cow::Owned(text))
 }

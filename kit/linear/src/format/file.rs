@@ -12,7 +12,7 @@ pub struct File {
 }
 
 impl File {
-    /// Reads a file in any of the formats and encodings.
+    /// Reads a file in any of the formats.
     #[inline]
     pub fn read(bytes: &[u8], cas: FailedCas) -> Result<File, Malformed> {
         super::read_file(bytes, cas)
@@ -92,11 +92,11 @@ impl File {
         }
     }
 
-    /// Makes a read of `nil` mean that the register was empty, as in Porcupine. By default, such a
-    /// read in a log of events did not report its value, as in Knossos.
+    /// Makes a read of `nil` mean that it did not report its value, as in Knossos. By default, it
+    /// found the register empty.
     #[inline]
-    pub fn treat_nil_as_empty(&mut self) {
-        self.values.none_is_unknown = false;
+    pub fn treat_nil_as_unknown(&mut self) {
+        self.values.none_is_unknown = true;
     }
 
     /// Sets the initial value of every register: an integer or a string. A number in quotes is a
@@ -138,11 +138,6 @@ impl File {
             return Err(Malformed::at(line, problem));
         }
         if let AnyHistory::Register(history) = &mut self.recording.history {
-            let silent = history
-                .operations
-                .iter_mut()
-                .filter(|timed| self.values.is_read_without_value(timed));
-            silent.for_each(|timed| timed.returned = None);
             let numbers =
                 history.operations.iter_mut().flat_map(|timed| timed.operation.values_mut());
             let failed = self.recording.failed.iter_mut().filter_map(|it| match &mut it.written {

@@ -12,31 +12,24 @@ use super::log::{self, LogEvent};
 use super::{FailedCas, File, Malformed, non_blank_lines};
 use crate::model::Timed;
 use crate::register::{History, Operation, StringTable, ValueSemantics};
-use std::collections::BTreeSet;
 use std::fmt::Write;
 
 /// The loggers of operations. Jepsen has used the second one since version 0.3.12.
 const LOGGERS: [&str; 2] = ["jepsen.util", "jepsen.print"];
 
-/// The lines with which a written log states what its events mean, if Jepsen's meanings would
-/// change the verdict. Other programs skip them, because they come from another logger.
-const NIL_IS_EMPTY_MARKER: &str = "INFO  linear - a read of nil found the register empty";
+/// The line with which a written log states what a failed compare-and-set means, because Jepsen's
+/// meaning would change the verdict. Other programs skip it, because it comes from another logger.
 const CAS_COMPARED_MARKER: &str = "INFO  linear - a failed cas did not find the expected value";
 
-/// Builds the history of a log's events, with the meanings that the log states.
+/// Builds the history of a log's events, with the meaning that the log states.
 #[inline]
 pub(super) fn build_history(
     text: &str,
     entries: &[LogEvent<'_>],
     cas: FailedCas,
 ) -> Result<File, Malformed> {
-    let states = |meaning| text.lines().any(|line| line.trim_end() == meaning);
-    let cas = if states(CAS_COMPARED_MARKER) { FailedCas::Compared } else { cas };
-    let mut file = log::build_history(entries, cas)?;
-    if states(NIL_IS_EMPTY_MARKER) {
-        file.treat_nil_as_empty();
-    }
-    Ok(file)
+    let is_stated = text.lines().any(|line| line.trim_end() == CAS_COMPARED_MARKER);
+    log::build_history(entries, if is_stated { FailedCas::Compared } else { cas })
 }
 
 /// Whether a line belongs to a log, or contains an event.
@@ -162,7 +155,7 @@ fn parse_event(event: &str, line: u64) -> Result<(LogEvent<'_>, &str), Malformed
 /// Writes a log with one line per event.
 #[inline]
 pub(super) fn write(history: &History, values: &ValueSemantics) -> String {
-    // A read without a value is written as pending, because Porcupine takes nil for "empty".
+    // A read without a value is written as pending, because nil means "empty".
     let returned =
         |timed: &Timed<Operation>| timed.returned.filter(|_| !values.is_read_without_value(timed));
     let times: Vec<_> = history
@@ -178,22 +171,15 @@ pub(super) fn write(history: &History, values: &ValueSemantics) -> String {
             format_event(history.key(entry.operation), operation, entry.is_return, &values.texts);
         let _ = writeln!(text, "INFO  {} - {process}\t{line}", LOGGERS[0]);
     }
-    // These lines come last, so that they do not shift the line numbers, which serve as times.
-    let answered = history.operations.iter().filter(|timed| returned(timed).is_some());
-    let meanings: BTreeSet<&str> =
-        answered.filter_map(|timed| marker_needed_to_check(timed.operation)).collect();
-    text.extend(meanings.into_iter().flat_map(|meaning| [meaning, "\n"]));
-    text
-}
-
-/// Returns the line that a log needs if the answer of this operation is to be checked.
-#[inline]
-fn marker_needed_to_check(operation: Operation) -> Option<&'static str> {
-    match operation {
-        Operation::Read(None) => Some(NIL_IS_EMPTY_MARKER),
-        Operation::CompareAndSet { succeeded: false, .. } => Some(CAS_COMPARED_MARKER),
-        _ => None,
+    let has_compared = |timed: &Timed<Operation>| {
+        timed.returned.is_some()
+            && matches!(timed.operation, Operation::CompareAndSet { succeeded: false, .. })
+    };
+    // This line comes last, so that it does not shift the line numbers, which serve as times.
+    if history.operations.iter().any(has_compared) {
+        let _ = writeln!(text, "{CAS_COMPARED_MARKER}");
     }
+    text
 }
 
 #[inline]

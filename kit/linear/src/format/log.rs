@@ -2,8 +2,7 @@
 //!
 //! All formats with one line per event use this module. The outcomes have Jepsen's meaning: `:ok`
 //! took effect, `:fail` did not, and `:info` is unknown. An operation with an unknown outcome may
-//! take effect at any time after its call, or never. A `:read` that is `:ok` with `nil` did not
-//! report its value, as in Knossos's registers.
+//! take effect at any time after its call, or never.
 
 use super::edn::Value;
 use super::recording::{KeyedOperation, MixedHistory};
@@ -62,6 +61,11 @@ impl<'a> HistoryBuilder<'a> {
     fn add(&mut self, entry: &'a LogEvent<'a>, time: u64) -> Result<(), Malformed> {
         let Ok(process) = entry.process.parse::<u64>() else {
             let name = entry.process.trim_start_matches(':');
+            // Without this, a client with another kind of name would go unchecked.
+            if name != "nemesis" && entry.is_answer_to_client() {
+                let problem = format!("the process {name} is a client, so it must be a number");
+                return Err(Malformed::at(entry.line, problem));
+            }
             let says = format!("{name}: {} {}", entry.verb, entry.value);
             self.events.push(Event { at: Duration::from_nanos(time), says });
             return Ok(());
@@ -144,7 +148,6 @@ impl<'a> HistoryBuilder<'a> {
             let call = entry.parse_call(false, &mut self.values.texts)?;
             self.record(entry.line, process, call, (called, None))?;
         }
-        self.values.none_is_unknown = true;
         let history = self.operations.into_history(self.unit);
         let recording = Recording { history, failed: self.failed, events: self.events };
         Ok(File { recording, values: self.values })
@@ -152,6 +155,12 @@ impl<'a> HistoryBuilder<'a> {
 }
 
 impl LogEvent<'_> {
+    #[inline]
+    fn is_answer_to_client(&self) -> bool {
+        self.outcome.trim_start_matches(':') == "ok"
+            && ["read", "write", "cas", "get", "put", "append"].contains(&&*self.verb)
+    }
+
     /// Parses the operation in this line.
     #[inline]
     fn parse_call(

@@ -100,5 +100,7 @@ fn bad_input_is_refused_with_its_line() {
     }
     let newer = header.replace('1', "2");
     assert!(error(newer.as_bytes()).starts_with("line 1: the history has version 2"));
-    assert!(error(&[header.as_bytes(), b"\xFF"].concat()).starts_with("line 2: byte 0xFF"));
+    assert!(
+        error(&[header.as_bytes(), b"\xFF"].concat()).starts_with("line 2: a byte is not UTF-8")
+    );
 }

@@ -23,8 +23,8 @@ pub struct Arguments {
     pub initial: Option<String>,
     /// The meaning of a failed compare-and-set.
     pub failed_cas: FailedCas,
-    /// Whether a read of `nil` found the register empty. Otherwise its value is unknown.
-    pub nil_is_empty: bool,
+    /// Whether a read of `nil` did not report its value. Otherwise the register was empty.
+    pub nil_is_unknown: bool,
     /// Whether the fields that get a warning are meant as they are.
     pub accepts_warnings: bool,
     /// Whether to leave out the explanation of an illegal history.
@@ -52,7 +52,7 @@ const OPTIONS: [(&str, &str, Setter); 7] = [
         parse_choice(value, choices).map(|it| to.failed_cas = it)
     }),
     ("nil-read", "empty or unknown", |to, value| {
-        parse_choice(value, [("empty", true), ("unknown", false)]).map(|it| to.nil_is_empty = it)
+        parse_choice(value, [("empty", false), ("unknown", true)]).map(|it| to.nil_is_unknown = it)
     }),
     ("view", "a path", |to, value| {
         to.view_file = Some(value.into());

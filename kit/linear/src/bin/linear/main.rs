@@ -21,6 +21,9 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
+/// The largest file. That is room for about five million operations.
+const MAX_BYTES: u64 = 512 << 20;
+
 const NO_OPERATIONS: &str = "it contains no operations, so there is nothing to check";
 const NO_ANSWERS: &str = "no operation succeeded with a known result, so there is nothing to check";
 const OVER_LIMITS: &str = "WARNING: no verdict within the limits; --steps N allows more steps";
@@ -122,23 +125,11 @@ fn check_or_print(file: &Path, files: &[PathBuf], arguments: &Arguments) -> Exit
             }
             (Err(problem), _) => report_file_error(file, &problem),
             (Ok(read), Some(format)) => print_as(file, &read, format),
-            (Ok(read), None) if !read.has_answers() => {
-                report_file_error(file, &no_answers_message(&read))
-            }
+            // Such a history would be linearizable whatever the service did.
+            (Ok(read), None) if !read.has_answers() => report_file_error(file, NO_ANSWERS),
             (Ok(read), None) => check(file, &read, is_suspect, arguments),
         }
     })
-}
-
-/// Explains why a history without answers is refused. It would count as linearizable whatever the
-/// service did.
-fn no_answers_message(read: &format::File) -> String {
-    match read.silent_reads() {
-        0 => NO_ANSWERS.to_owned(),
-        _ => format!(
-            "{NO_ANSWERS} (if a read of nil found the register empty, add --nil-read empty)"
-        ),
-    }
 }
 
 /// Reads a history. Refuses a history without operations: it would count as linearizable, but most
@@ -153,8 +144,8 @@ fn read_history(bytes: &[u8], arguments: &Arguments) -> Result<format::File, Str
             failed => format!("all its writes ({failed}) failed, so there is nothing to check"),
         });
     }
-    if arguments.nil_is_empty {
-        read.treat_nil_as_empty();
+    if arguments.nil_is_unknown {
+        read.treat_nil_as_unknown();
     }
     if let Some(initial) = &arguments.initial {
         read.begin_with(initial).map_err(|error| error.to_string())?;
@@ -164,12 +155,19 @@ fn read_history(bytes: &[u8], arguments: &Arguments) -> Result<format::File, Str
 
 /// Reads a file, or the standard input for `-`.
 fn read_bytes(file: &Path) -> io::Result<Vec<u8>> {
-    if file != Path::new("-") {
-        return fs::read(file);
-    }
+    let too_large = || {
+        let limit = MAX_BYTES >> 20;
+        io::Error::other(format!("it has more than {limit} MiB: check one key or run at a time"))
+    };
+    let source: Box<dyn Read> = match file.to_str() {
+        Some("-") => Box::new(io::stdin()),
+        _ if fs::metadata(file)?.len() > MAX_BYTES => return Err(too_large()),
+        _ => Box::new(File::open(file)?),
+    };
+    // A pipe has no length.
     let mut bytes = Vec::new();
-    io::stdin().read_to_end(&mut bytes)?;
-    Ok(bytes)
+    source.take(MAX_BYTES + 1).read_to_end(&mut bytes)?;
+    if bytes.len() as u64 > MAX_BYTES { Err(too_large()) } else { Ok(bytes) }
 }
 
 fn report_file_error(file: &Path, problem: &str) -> ExitStatus {
@@ -243,9 +241,6 @@ fn verdict_lines(
                 "  {reads} reads returned nil instead of their values, so they were not checked\n"
             );
         }
-    }
-    if read.silent_reads() > 0 {
-        line += "  if nil means that the register was empty, add --nil-read empty\n";
     }
     match verdict {
         Verdict::Ok => line + &indented(&pending_remark(read.pending())),

@@ -25,7 +25,9 @@ fn histories_are_read_as_jepsen_writes_them_today() {
         assert_eq!(operations(&text.replace('\n', "\r\n")), expected, "{text}");
         let utf_16: Vec<u8> = text.encode_utf16().flat_map(|unit| unit.to_le_bytes()).collect();
         let with_mark = [&[0xFF, 0xFE], utf_16.as_slice()].concat();
-        for bytes in [utf_16, with_mark, [b"\xEF\xBB\xBF", text.as_bytes()].concat()] {
+        let refusal = read(&utf_16, FailedCas::NotDone).map(drop).unwrap_err();
+        assert!(refusal.problem.contains("without a byte order mark"), "{refusal}");
+        for bytes in [with_mark, [b"\xEF\xBB\xBF", text.as_bytes()].concat()] {
             let read = read(&bytes, FailedCas::NotDone).unwrap();
             assert_eq!(read.history.len(), 2, "{text}");
         }
