@@ -120,7 +120,8 @@ fn check_history(path: &Path) -> Result<Picture, CommandError> {
 
 #[test]
 fn a_file_that_does_not_fit_in_memory_is_refused() {
-    let directory = crate::sample::TempDirectory::new("large-picture");
+    let directory = tempfile::tempdir().unwrap();
+    let directory = directory.path();
     let large = directory.join("large.jsonl");
     let file = std::fs::File::create(&large).expect("the directory is writable");
     file.set_len(2 << 30).expect("a file may have holes");
@@ -130,7 +131,8 @@ fn a_file_that_does_not_fit_in_memory_is_refused() {
 
 #[test]
 fn a_history_without_an_end_is_refused() {
-    let directory = crate::sample::TempDirectory::new("endless-picture");
+    let directory = tempfile::tempdir().unwrap();
+    let directory = directory.path();
     let endless = directory.join("endless.json");
     std::os::unix::fs::symlink("/dev/zero", &endless).expect("the directory is writable");
     let refused = Picture::read(&endless).expect_err("the history is too large");

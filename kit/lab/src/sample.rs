@@ -3,11 +3,6 @@
 use crate::select::SelectedTest;
 use course::{Course, Figures, Run, RunVerdict, Work};
 use serde_json::json;
-use std::env;
-use std::fs;
-use std::ops::Deref;
-use std::path::{Path, PathBuf};
-use std::process;
 use std::time::Duration;
 
 /// Returns a course with two parts of Lab 2 and one of Lab 3, whose tests need more CPU time.
@@ -50,31 +45,6 @@ pub fn run(verdict: RunVerdict, number: u32, seconds: u64) -> Run {
         cpu: Duration::from_millis(500),
         peak_memory: 3 << 20,
         ..Run::default()
-    }
-}
-
-/// A directory for one unit test. It is removed when this value is dropped.
-pub struct TempDirectory(PathBuf);
-
-impl TempDirectory {
-    pub fn new(name: &str) -> TempDirectory {
-        let path = env::temp_dir().join(format!("lab-{}-{name}", process::id()));
-        fs::create_dir_all(&path).expect("the temporary directory is writable");
-        TempDirectory(path)
-    }
-}
-
-impl Deref for TempDirectory {
-    type Target = Path;
-
-    fn deref(&self) -> &Path {
-        &self.0
-    }
-}
-
-impl Drop for TempDirectory {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.0);
     }
 }
 

@@ -63,7 +63,8 @@ pub fn is_unedited_reference(part: &Part) -> bool {
 #[test]
 fn each_save_of_a_source_is_noticed() {
     use std::time::Duration;
-    let tree = crate::sample::TempDirectory::new("watch");
+    let tree = tempfile::tempdir().unwrap();
+    let tree = tree.path();
     assert_eq!(save_times(&tree), []);
     let save = |path: &str, second: u64| {
         let path = tree.join(path);

@@ -20,6 +20,7 @@ struct Shown {
 }
 
 /// A place for one text, which is erased when this is dropped.
+#[derive(Debug)]
 pub struct Status {
     number: u64,
 }
@@ -61,24 +62,31 @@ impl Status {
     /// Prints whole lines to standard error, above the texts that are on the screen.
     pub fn print_above(lines: &str) {
         if !lines.is_empty() {
-            let mut shown = SHOWN.lock().unwrap_or_else(PoisonError::into_inner);
-            let _ = stderr().write_all(shown.redraw(lines, columns()).as_bytes());
+            Status::suspend(|| _ = stderr().write_all(lines.as_bytes()));
         }
+    }
+
+    /// Takes the texts off the screen while `print` writes whole lines.
+    pub fn suspend(print: impl FnOnce()) {
+        let mut shown = SHOWN.lock().unwrap_or_else(PoisonError::into_inner);
+        let _ = stderr().write_all(shown.erase().as_bytes());
+        print();
+        let _ = stderr().write_all(shown.draw(screen()).as_bytes());
     }
 
     fn draw(&self, text: Option<&str>) {
         if Status::is_live() {
             let mut shown = SHOWN.lock().unwrap_or_else(PoisonError::into_inner);
-            let codes = shown.change(self.number, text, columns());
+            let codes = shown.change(self.number, text, screen());
             // A terminal that has gone must not end the command.
             let _ = stderr().write_all(codes.as_bytes());
         }
     }
 }
 
-/// Some terminals do not report their size.
-fn columns() -> usize {
-    size().map(|size| size.columns).filter(|columns| *columns > 0).unwrap_or(80)
+/// Returns the columns and the rows. Some terminals do not report their size.
+fn screen() -> (usize, usize) {
+    size().filter(|size| size.columns * size.rows > 0).map_or((80, 24), |it| (it.columns, it.rows))
 }
 
 impl Drop for Status {
@@ -89,32 +97,37 @@ impl Drop for Status {
 
 impl Shown {
     /// Sets or removes a text. Returns the output that erases all rows and draws the present ones.
-    fn change(&mut self, number: u64, text: Option<&str>, width: usize) -> String {
+    fn change(&mut self, number: u64, text: Option<&str>, screen: (usize, usize)) -> String {
         let before = match text {
             Some(text) => self.texts.insert(number, text.to_owned()),
             None => self.texts.remove(&number),
         };
-        if before.as_deref() == text { String::new() } else { self.redraw("", width) }
+        if before.as_deref() == text { String::new() } else { self.erase() + &self.draw(screen) }
     }
 
-    fn redraw(&mut self, lines_above: &str, width: usize) -> String {
+    fn erase(&self) -> String {
         // Row by row, because tmux saves the screen in its history if one code erases all of it.
-        let erasure = vec!["\r\x1b[K"; self.rows].join("\x1b[A");
-        let width = width.saturating_sub(MARGIN).max(1);
-        let rows = self.texts.values().flat_map(|text| wrapped(text, width, ["", ""]));
-        let rows = Vec::from_iter(rows);
-        self.rows = rows.len();
-        erasure + lines_above + &rows.join("\n")
+        vec!["\r\x1b[K"; self.rows].join("\x1b[A")
+    }
+
+    /// Draws only the last rows that fit, because a row above the screen could not be erased.
+    fn draw(&mut self, (columns, height): (usize, usize)) -> String {
+        let width = columns.saturating_sub(MARGIN).max(1);
+        let lines = self.texts.values().flat_map(|text| text.lines());
+        let rows = Vec::from_iter(lines.flat_map(|line| wrapped(line, width, ["", ""])));
+        self.rows = rows.len().min(height);
+        rows[rows.len() - self.rows..].join("\n")
     }
 }
 
 #[test]
 fn each_change_erases_exactly_the_rows_that_were_drawn() {
     let mut shown = Shown { texts: BTreeMap::new(), rows: 0 };
-    let mut change = |number, text| shown.change(number, text, 7 + MARGIN);
+    let mut change = |number, text| shown.change(number, text, (7 + MARGIN, 3));
     assert_eq!(change(2, None), "");
     assert_eq!(change(1, Some("one two three")), "one two\nthree");
     assert_eq!(change(2, Some("4 of 9")), "\r\x1b[K\x1b[A\r\x1b[Kone two\nthree\n4 of 9");
     assert_eq!(change(1, None), "\r\x1b[K\x1b[A\r\x1b[K\x1b[A\r\x1b[K4 of 9");
     assert_eq!(change(2, None), "\r\x1b[K");
+    assert_eq!(change(3, Some("a\nb\nc\nd")), "b\nc\nd");
 }

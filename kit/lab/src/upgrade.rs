@@ -91,7 +91,6 @@ fn replace(root: &Path, path: &str, text: &str) -> io::Result<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sample::TempDirectory;
 
     const OLD_MANIFEST: &str = "[dependencies]\nlog = \"0.4\"\n";
 
@@ -106,7 +105,8 @@ mod tests {
 
     #[test]
     fn an_old_solution_is_changed_once_and_its_files_are_kept() {
-        let tree = TempDirectory::new("upgrade");
+        let tree = tempfile::tempdir().unwrap();
+        let tree = tree.path();
         fs::create_dir_all(tree.join("raft/src")).expect("writable");
         let write = |path: &str, text: &str| fs::write(tree.join(path), text).expect("writable");
         write(MANIFEST, OLD_MANIFEST);

@@ -118,7 +118,7 @@ impl Edition {
         Ok(scenario)
     }
 
-    /// Reads a file in UTF-8 or UTF-16. Its comments may have another encoding.
+    /// Reads a file in UTF-8, or in UTF-16 with a byte order mark.
     ///
     /// # Errors
     /// If a line is invalid.

@@ -4,7 +4,6 @@ use super::{hint, mistakes, pages, steps};
 use crate::findings::KeptRun;
 use crate::guide::{Page, strip_markdown};
 use crate::progress::{Last, Progress};
-use crate::sample::TempDirectory;
 use crate::select::SelectedTest;
 use crate::tasks::Task;
 use course::{Cause, CauseId, CauseKind, Course, Run, RunVerdict, root};
@@ -51,7 +50,8 @@ fn the_first_hint_after_a_failure_is_about_that_failure() {
     let (part, test) = course.test("figure_8_2c").expect("the course has this test");
     let cause = Cause::new(CauseKind::Check, CauseId::CommitsOwnTerm, "S0 committed entry 4");
     let run = Run { verdict: RunVerdict::Fail, cause: Some(cause), ..Run::default() };
-    let folder = TempDirectory::new("hint-failure");
+    let folder = tempfile::tempdir().unwrap();
+    let folder = folder.path();
     Progress::set(&folder, &test.name, Last::failed(&run, String::new()));
     let first = hint(&course, &SelectedTest { part, test }, 1, &Progress::read(&folder), English);
     let first = first.expect("the guide has a page");

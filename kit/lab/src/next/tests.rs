@@ -3,7 +3,7 @@
 use crate::position::{Position, first_not_done};
 use crate::progress::{Finish, Last, Progress};
 use crate::run::results::Results;
-use crate::sample::{self, TempDirectory};
+use crate::sample;
 use crate::sources::code_of;
 use crate::tasks::Task;
 use course::{Course, Mode, Run, RunVerdict};
@@ -36,15 +36,18 @@ fn note(
 }
 
 /// Returns the progress after many seeds and a run on real threads.
-fn progress(course: &Course, name: &str, failing: Option<&str>) -> Progress {
-    let folder = TempDirectory::new(name);
+fn progress(course: &Course, failing: Option<&str>) -> Progress {
+    let folder = tempfile::tempdir().unwrap();
+    let folder = folder.path();
     note(course, &folder, (Mode::Sim, 100), None);
     note(course, &folder, (Mode::Os, 1), failing)
 }
 
 #[test]
 fn a_part_is_done_only_after_many_seeds_and_real_threads() {
-    let (course, folder) = (sample::course(), TempDirectory::new("next-confirmed"));
+    let course = sample::course();
+    let folder = tempfile::tempdir().unwrap();
+    let folder = folder.path();
     let after = |run, failing| overview(&course, &note(&course, &folder, run, failing), &[]);
     assert!(after((Mode::Sim, 1), None).contains("[ ] finished\n"));
     assert!(after((Mode::Sim, 100), None).contains("[ ] finished\n"));
@@ -67,12 +70,12 @@ fn tasks_come_first_then_failures_then_what_never_ran() {
     let nothing = overview(&course, &Progress::default(), from_ref(&task));
     assert!(nothing.starts_with("2A  part 2A"), "{nothing}");
     assert!(nothing.contains("\nnext  2A, part 2A\n      make watch"), "{nothing}");
-    let failed = progress(&course, "next-failed", Some("many_2a"));
+    let failed = progress(&course, Some("many_2a"));
     assert_eq!(failed.failure_of("many_2a").map(|it| it.headline).as_deref(), Some("lost entry 7"));
     let failed = overview(&course, &failed, from_ref(&task));
     assert!(failed.contains("next  fix many_2a (lost entry 7)\n"), "{failed}");
     assert!(failed.contains("make test TEST=many_2a SEED=7  reproduces the failure\n"), "{failed}");
-    let passed = progress(&course, "next-passed", None);
+    let passed = progress(&course, None);
     let open = overview(&course, &passed, from_ref(&task));
     assert!(open.contains("next  2B has 1 open task, "), "{open}");
     assert!(open.contains("edit  raft/src/log.rs:7  // TODO 2B: append\n"), "{open}");
@@ -83,7 +86,9 @@ fn tasks_come_first_then_failures_then_what_never_ran() {
 
 #[test]
 fn a_later_failure_of_a_finished_part_is_named() {
-    let (course, folder) = (Course::load(), TempDirectory::new("next-hunt"));
+    let course = Course::load();
+    let folder = tempfile::tempdir().unwrap();
+    let folder = folder.path();
     let shown = || overview(&course, &Progress::read(&folder), &[]);
     assert!(!shown().contains("also  fix"), "{}", shown());
     course
@@ -103,7 +108,8 @@ fn a_later_failure_of_a_finished_part_is_named() {
 fn the_result_of_finish_decides_and_gets_old() {
     let course = Course::load();
     let part = course.first_part();
-    let folder = TempDirectory::new("next-finish");
+    let folder = tempfile::tempdir().unwrap();
+    let folder = folder.path();
     part.tests.iter().for_each(|test| Progress::set(&folder, &test.name, Last::Passed));
     let after = |code: &str, why_not: Option<&str>| {
         let finish = Finish::new(code.into(), why_not.map(String::from));
@@ -137,7 +143,7 @@ fn steps_without_a_task_or_a_test_are_shown_as_in_an_older_tree() {
     let seventh = super::step_advice::describe(&steps, 7);
     assert!(seventh.contains("\nfirst 6. "), "{seventh}");
     assert!(seventh.contains("\nread  docs/5a-members.md#the-rules\n"), "{seventh}");
-    let failed = screen(&progress(&course, "next-step", Some("silent_server_given_up_5a")), &[]);
+    let failed = screen(&progress(&course, Some("silent_server_given_up_5a")), &[]);
     for words in ["8 of 9 steps", "FAILS          9. ", "_5a needs 5A, step 9 of 9"] {
         assert!(failed.contains(words), "{failed}");
     }
@@ -146,7 +152,8 @@ fn steps_without_a_task_or_a_test_are_shown_as_in_an_older_tree() {
 #[test]
 fn a_part_on_request_is_current_from_its_choice_to_its_finish_or_another_choice() {
     let course = Course::load();
-    let folder = TempDirectory::new("next-detour");
+    let folder = tempfile::tempdir().unwrap();
+    let folder = folder.path();
     let part = |name| course.parts_named(name)[0];
     let current = || first_not_done(&course, &Progress::read(&folder), &[]).name.as_str();
     assert_eq!(current(), "2A");

@@ -112,11 +112,11 @@ fn declare_module(source: &Path, target: &Path) -> io::Result<PathBuf> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sample::TempDirectory;
 
     #[test]
     fn the_students_files_replace_and_add_to_the_given_applications() {
-        let tree = TempDirectory::new("apps");
+        let tree = tempfile::tempdir().unwrap();
+        let tree = tree.path();
         assert_eq!(source_of("wc", &tree), Ok(None));
         let folder = tree.join(OWN_APPS);
         fs::create_dir_all(&folder).expect("writable");
@@ -131,7 +131,8 @@ mod tests {
 
     #[test]
     fn the_size_of_all_inputs_chooses_the_build() {
-        let tree = TempDirectory::new("inputs");
+        let tree = tempfile::tempdir().unwrap();
+        let tree = tree.path();
         let half = OsString::from(tree.join("half.txt"));
         fs::write(&half, vec![b'a'; LARGE_INPUT_BYTES as usize / 2]).expect("writable");
         assert_eq!(profile_for(&[half.clone(), "missing.txt".into()]), Profile::Unoptimized);

@@ -42,7 +42,7 @@ impl Tracked {
     /// of both sides.
     fn parse(text: &str) -> Tracked {
         let mut tracked = Tracked::default();
-        for line in text.trim_start_matches('\u{feff}').to_uppercase().lines() {
+        for line in text.to_uppercase().lines() {
             match line.split_whitespace().collect::<Vec<_>>()[..] {
                 ["DONE", part] => _ = tracked.done.insert(part.to_owned()),
                 ["AT", part] => tracked.at = Some(part.to_owned()),
@@ -146,7 +146,6 @@ mod tests {
             text.to_uppercase().into_bytes(),
             marked.encode_utf16().flat_map(u16::to_le_bytes).collect(),
             marked.encode_utf16().flat_map(u16::to_be_bytes).collect(),
-            text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
         ] {
             fs::write(file(folder.path()), bytes).unwrap();
             let mut tracked = Tracked::read(folder.path()).unwrap();

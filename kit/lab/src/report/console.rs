@@ -12,7 +12,6 @@ use crate::run::schedule::Job;
 use crate::select::SelectedTest;
 use crate::status::Status;
 use course::{Run, RunVerdict, SortedMap};
-use indicatif::{MultiProgress, ProgressBar, ProgressDrawTarget, ProgressStyle};
 use labos::terminal::{ChangedMode, hide_control_characters};
 use std::cell::RefCell;
 use std::io::{Write, stdout};
@@ -23,6 +22,11 @@ const MAX_SHOWN_FAILURES: usize = 3;
 
 /// The time between two lines of progress when the output is not a terminal.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
+
+/// The shortest time between two updates of the live display.
+const REDRAW_INTERVAL: Duration = Duration::from_millis(100);
+
+const BAR_COLUMNS: usize = 20;
 
 thread_local! {
     /// The stages of a finish have a console each, but print a note only once.
@@ -44,10 +48,9 @@ pub struct Console {
 struct LiveDisplay {
     /// A `^C` would move the cursor, and the display would erase the wrong lines.
     _hidden_controls: Option<ChangedMode>,
-    bars: MultiProgress,
-    total: ProgressBar,
-    /// The running tests, by the run's number and the test's index.
-    running: SortedMap<(u32, usize), (Instant, ProgressBar)>,
+    status: Status,
+    /// The title of each running test and its start, by the run's number and the test's index.
+    running: SortedMap<(u32, usize), (String, Instant)>,
 }
 
 impl Console {
@@ -76,14 +79,10 @@ impl Console {
     /// Prints text above the live display. Errors are ignored, because the reader may have closed
     /// the pipe (`lab ... | head`). The exit code still reports the result.
     pub fn print(&self, text: &str) {
-        let print = || {
+        Status::suspend(|| {
             let mut stdout = stdout().lock();
             let _ = stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush());
-        };
-        match &self.live {
-            Some(live) => live.bars.suspend(print),
-            None => print(),
-        }
+        });
     }
 
     /// Shows what the runs of `lab test` do.
@@ -138,7 +137,7 @@ impl Console {
     /// because the others would flood the screen.
     fn show_ended(&mut self, job: Job, run: &Run, results: &Results, is_only: bool) {
         if let Some(live) = &mut self.live {
-            live.remove_job(job);
+            live.running.remove(&(job.first, job.test));
         }
         let test = &results.tests[job.test];
         let is_shown = match run.verdict {
@@ -160,7 +159,6 @@ impl Console {
 
     /// Redraws the live display. Without one, prints the progress of many runs from time to time.
     fn tick(&mut self, results: &Results) {
-        self.live.iter().for_each(LiveDisplay::draw_jobs);
         if self.live.is_some() || self.stage.is_some() || results.runs_per_test() > 1 {
             let done = results.sum(TestResults::ended_runs) as u64;
             self.progress(done, Some(results.expected_runs() as u64), || progress(results));
@@ -180,18 +178,18 @@ impl Console {
     }
 
     fn show_progress(&mut self, done: u64, of: Option<u64>, text: impl FnOnce() -> String) {
-        if let Some(live) = &self.live {
-            live.set_progress(done, of, text());
-        } else if self.last_progress.elapsed() > PROGRESS_INTERVAL {
+        let interval = if self.live.is_some() { REDRAW_INTERVAL } else { PROGRESS_INTERVAL };
+        if self.last_progress.elapsed() > interval {
             self.last_progress = Instant::now();
-            self.print(&format!("{}\n", text()));
+            match &self.live {
+                Some(live) => live.draw(done, of, &text()),
+                None => self.print(&format!("{}\n", text())),
+            }
         }
     }
 
     pub fn close_live_display(&mut self) {
-        if let Some(live) = self.live.take() {
-            let _ = live.bars.clear();
-        }
+        self.live = None;
     }
 }
 
@@ -209,50 +207,24 @@ fn progress(results: &Results) -> String {
 
 impl LiveDisplay {
     fn new() -> LiveDisplay {
-        let bars = MultiProgress::with_draw_target(ProgressDrawTarget::stderr_with_hz(10));
-        let total = bars.add(ProgressBar::new(0));
-        let style =
-            ProgressStyle::with_template("[{bar:20}] {wide_msg}").expect("a valid template");
-        total.set_style(style.progress_chars("=> "));
-        LiveDisplay {
-            _hidden_controls: hide_control_characters(),
-            bars,
-            total,
-            running: SortedMap::new(),
-        }
+        let _hidden_controls = hide_control_characters();
+        LiveDisplay { _hidden_controls, status: Status::empty(), running: SortedMap::new() }
     }
 
     fn add_job(&mut self, job: Job, selected: &SelectedTest, results: &Results) {
-        let style = ProgressStyle::with_template("  {prefix} {msg}").expect("a valid template");
-        let bar = self.bars.insert_before(&self.total, ProgressBar::new_spinner());
-        bar.set_style(style);
-        let run = if results.runs_per_test() > 1 {
-            format!("  run {}", job.first)
-        } else {
-            String::new()
-        };
-        bar.set_prefix(format!("{}{run}", selected.part.full_title(selected.test)));
-        self.running.insert((job.first, job.test), (Instant::now(), bar));
+        let mut title = selected.part.full_title(selected.test);
+        if results.runs_per_test() > 1 {
+            title += &format!("  run {}", job.first);
+        }
+        self.running.insert((job.first, job.test), (title, Instant::now()));
     }
 
-    fn remove_job(&mut self, job: Job) {
-        if let Some((_, bar)) = self.running.remove(&(job.first, job.test)) {
-            self.bars.remove(&bar);
+    fn draw(&self, done: u64, of: Option<u64>, text: &str) {
+        let mut rows = String::new();
+        for (title, began) in self.running.values() {
+            rows += &format!("  {title} ... {} s\n", began.elapsed().as_secs());
         }
-    }
-
-    fn draw_jobs(&self) {
-        for (began, bar) in self.running.values() {
-            bar.set_message(format!("... {} s", began.elapsed().as_secs()));
-        }
-    }
-
-    fn set_progress(&self, done: u64, of: Option<u64>, text: String) {
-        match of {
-            Some(of) => self.total.set_length(of),
-            None => self.total.unset_length(),
-        }
-        self.total.set_position(done);
-        self.total.set_message(text);
+        let filled = of.map_or(0, |of| done.min(of) * BAR_COLUMNS as u64 / of.max(1));
+        self.status.update(&format!("{rows}[{:BAR_COLUMNS$}] {text}", "=".repeat(filled as usize)));
     }
 }

@@ -1,13 +1,13 @@
 //! Folders of scenarios as people save them.
 
 use super::*;
-use crate::sample::TempDirectory;
 
 const TEXT: &str = "raftlab scenario 1\npart 2B\nstart 3 servers\nelect A\n";
 
 /// Saves the files in the folder of scenarios. Returns the course with them, and the invalid ones.
-fn load(title: &str, files: &[(&str, &str)]) -> (Course, Vec<InvalidFile>) {
-    let tree = TempDirectory::new(title);
+fn load(files: &[(&str, &str)]) -> (Course, Vec<InvalidFile>) {
+    let tree = tempfile::tempdir().unwrap();
+    let tree = tree.path();
     for (name, text) in files {
         let file = tree.join(FOLDER).join(name);
         fs::create_dir_all(file.parent().expect("a file's path")).expect("writable");
@@ -41,7 +41,7 @@ fn an_invalid_file_has_its_line_and_cause() {
         ("rejoin_2b.txt", TEXT.into(), " the kit uses the name"),
     ];
     let files: Vec<(&str, &str)> = cases.iter().map(|(name, text, _)| (*name, &**text)).collect();
-    let (_, invalid) = load("invalid-scenarios", &files);
+    let (_, invalid) = load(&files);
     assert_eq!(invalid.len(), cases.len());
     for (file, (name, text, problem)) in invalid.iter().zip(cases) {
         assert!(file.problem.contains(&format!("{name}:{problem}")), "{file:?}");
@@ -55,7 +55,7 @@ fn every_scenario_is_played_and_other_files_are_ignored() {
     let ignored = [".#editor.txt", ".git/e.txt", "late.txt~", "late.txt.orig", "late.bak"];
     let mut files: Vec<_> = played.iter().chain(&ignored).map(|name| (*name, TEXT)).collect();
     files.extend([("迟到.txt", TEXT), ("README.md", "# Mine\npart 2B is hard")]);
-    let (course, invalid) = load("played-scenarios", &files);
+    let (course, invalid) = load(&files);
     assert!(invalid.is_empty(), "{invalid:?}");
     assert_eq!(names(&course), ["a", "2B-late", "scenario-3C", "b", "c", "d", "late", "迟到"]);
 }
@@ -63,7 +63,7 @@ fn every_scenario_is_played_and_other_files_are_ignored() {
 #[test]
 fn no_scenario_hides_a_part() {
     let files = [("3C.txt", TEXT), ("3D-bug.txt", TEXT), ("PartA.txt", TEXT)];
-    let (course, _) = load("hiding-scenarios", &files);
+    let (course, _) = load(&files);
     let mut words = ["3C", "3D", "PartA", "3D-bug"].map(String::from);
     crate::other_names::translate(&course, words.iter_mut().collect()).expect("all are known");
     assert_eq!(words, ["2C", "2D", "2A", "3D-bug"]);

@@ -62,7 +62,8 @@ fn git(workspace: &Path, words: &[&str]) -> Option<String> {
 
 #[test]
 fn sources_count_and_what_is_built_does_not() {
-    let tree = crate::sample::TempDirectory::new("code");
+    let tree = tempfile::tempdir().unwrap();
+    let tree = tree.path();
     let write = |path: &str, text: &str| {
         let path = tree.join(path);
         fs::create_dir_all(path.parent().expect("a file's path")).expect("writable");

@@ -1,7 +1,6 @@
 //! Judges steps that are made up, so that the tests do not depend on the guide.
 
 use super::*;
-use crate::sample::TempDirectory;
 use course::{Course, Run, RunVerdict};
 
 fn task(names: &[&str], what: &str) -> Task {
@@ -51,7 +50,8 @@ fn the_steps_are_judged_up_to_the_first_that_needs_work() {
 #[test]
 fn a_step_is_not_done_until_its_graded_test_has_passed() {
     let (steps, _) = steps_with(&[task(&["Raft::wake"], "wake them")]);
-    let folder = TempDirectory::new("steps-graded");
+    let folder = tempfile::tempdir().unwrap();
+    let folder = folder.path();
     let second = || judge(&steps, Some(&Progress::read(&folder)), |_| vec![None]).remove(1);
     let fail_with = |message: &str| {
         let cause = Some(Cause::of_panic(Some("raft/src/raft.rs:7"), message));

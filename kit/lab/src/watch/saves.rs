@@ -66,7 +66,8 @@ impl Saves {
 
 #[test]
 fn saves_of_the_same_poll_stay_open_until_each_has_its_result() {
-    let tree = crate::sample::TempDirectory::new("saves");
+    let tree = tempfile::tempdir().unwrap();
+    let tree = tree.path();
     let mut saves = Saves::new(&tree);
     saves.close(&Save::Code);
     assert!(!saves.poll() && saves.next_open().is_none());

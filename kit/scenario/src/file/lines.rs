@@ -62,41 +62,8 @@ fn plain_character(character: char) -> Option<char> {
     }
 }
 
-/// Decodes UTF-8 or UTF-16. In another encoding, characters outside ASCII become U+FFFD, which does
-/// no harm in a comment.
+/// Decodes UTF-8, or UTF-16 with a byte order mark. Other bytes become U+FFFD, which does no harm
+/// in a comment.
 pub fn decode(bytes: &[u8]) -> Cow<'_, str> {
-    let utf_16 = |unit: fn([u8; 2]) -> u16| {
-        let pairs = bytes.chunks_exact(2);
-        let units: Vec<u16> = pairs.map(|pair| unit([pair[0], pair[1]])).collect();
-        Cow::Owned(String::from_utf16_lossy(&units))
-    };
-    match bytes {
-        [0xFF, 0xFE, ..] | [1..=0xFF, 0, ..] => utf_16(u16::from_le_bytes),
-        [0xFE, 0xFF, ..] | [0, 1..=0xFF, ..] => utf_16(u16::from_be_bytes),
-        _ => match str::from_utf8(bytes) {
-            Ok(text) => Cow::Borrowed(text),
-            Err(_) => bytes.split_inclusive(|byte| *byte == b'\n').map(decode_line).collect(),
-        },
-    }
-}
-
-/// Knows the full-width characters of GBK, the encoding of Chinese Windows, because `＃` is one.
-fn decode_line(mut bytes: &[u8]) -> String {
-    if let Ok(text) = str::from_utf8(bytes) {
-        return text.to_owned();
-    }
-    let mut text = String::new();
-    loop {
-        let (character, length) = match *bytes {
-            [] => return text,
-            [0xEF, 0xBB, 0xBF, ..] => (' ', 3),
-            [0xA1, 0xA1, ..] => (' ', 2),
-            [0xA1, 0xA2, ..] => ('、', 2),
-            [0xA3, second @ 0xA1..=0xFE, ..] => (char::from(second - 0x80), 2),
-            [byte @ ..0x80, ..] => (char::from(byte), 1),
-            _ => (char::REPLACEMENT_CHARACTER, 1),
-        };
-        text.push(character);
-        bytes = &bytes[length..];
-    }
+    encoding_rs::UTF_8.decode(bytes).0
 }

@@ -87,15 +87,16 @@ fn other_spellings_change_nothing() {
 fn an_encoding_matters_only_outside_comments() {
     let read = |bytes: &[u8]| Scenario::from_bytes(bytes).map_err(|error| error.to_string());
     let good = read(GOOD.as_bytes());
-    for text in [GOOD.to_owned(), format!("\u{feff}# 迟到\n{GOOD}")] {
-        for unit in [u16::to_le_bytes, u16::to_be_bytes] {
-            assert_eq!(read(&text.encode_utf16().flat_map(unit).collect::<Vec<_>>()), good);
-        }
+    let refused = |line| Err(format!("{line}: the file is not UTF-8 text; save it as UTF-8"));
+    for unit in [u16::to_le_bytes, u16::to_be_bytes] {
+        let utf_16 = |text: &str| Vec::from_iter(text.encode_utf16().flat_map(unit));
+        assert_eq!(read(&utf_16(&format!("\u{feff}# 迟到\n{GOOD}"))), good);
+        assert_eq!(read(&utf_16(GOOD)), refused(1));
     }
     let with_gbk = |line: &[u8]| read(&[GOOD.as_bytes(), line].concat());
-    assert_eq!(with_gbk(b"# \xB3\xD9\xB5\xBD\n\xA3\xA3 \xB3\xD9\n"), good);
-    let refused = "5: the file is not UTF-8 text; save it as UTF-8";
-    assert_eq!(with_gbk(b"elect \xB3\xD9"), Err(refused.to_owned()));
+    assert_eq!(with_gbk(b"# \xB3\xD9\xB5\xBD\n"), good);
+    assert_eq!(with_gbk(b"elect \xB3\xD9"), refused(5));
+    assert_eq!(with_gbk(b"\xA3\xA3 after a full-width sign"), refused(5));
 }
 
 const REPORT: &str = "\

@@ -70,17 +70,8 @@ fn read(file: &Path) -> Result<String, String> {
         return Err(String::from("this is not a file; name files, as in FILES=\"notes/*.txt\""));
     }
     let bytes = fs::read(file).map_err(|error| error.to_string())?;
-    let text = match &bytes[..] {
-        [0xff, 0xfe, rest @ ..] => from_utf16(rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => from_utf16(rest, u16::from_be_bytes),
-        [0xef, 0xbb, 0xbf, rest @ ..] | rest => String::from_utf8(rest.to_vec()).ok(),
-    };
+    let (text, _, is_damaged) = encoding_rs::UTF_8.decode(&bytes);
     let problem =
         "this file is binary, or its text is not UTF-8; leave it out, or save it as UTF-8";
-    text.filter(|text| !text.contains('\0')).ok_or_else(|| String::from(problem))
-}
-
-fn from_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Option<String> {
-    let (pairs, []) = bytes.as_chunks() else { return None };
-    char::decode_utf16(pairs.iter().copied().map(unit)).map(Result::ok).collect()
+    if is_damaged || text.contains('\0') { Err(problem.into()) } else { Ok(text.into_owned()) }
 }
