@@ -2,8 +2,9 @@
 //! an id keeps its leading zeros.
 
 use crate::grade::names::letters;
-use crate::grade::uploads::name_encoding::decode_chinese_name;
-use encoding_rs::{Encoding, UTF_16BE, UTF_16LE, WINDOWS_1252};
+use crate::grade::print_notice;
+use crate::grade::uploads::name_encoding::guess_encoding;
+use encoding_rs::UTF_8;
 use handout::files::about;
 use std::fs;
 use std::path::Path;
@@ -25,16 +26,35 @@ pub struct Table {
 }
 
 impl Table {
+    /// Prints a notice if the encoding is a guess.
     pub fn read(file: &Path) -> Result<Table, String> {
-        Table::parse(&fs::read(file).map_err(about(file))?).map_err(about(file))
+        let bytes = fs::read(file).map_err(about(file))?;
+        let table = Table::parse(&bytes).map_err(about(file))?;
+        let encoding = guess_encoding(&bytes).decode(&bytes).1;
+        // The output encoding of UTF-16 is UTF-8 too.
+        if encoding.output_encoding() != UTF_8 {
+            let mut cells = table.rows.iter().flatten().chain(&table.headings);
+            let example = cells.find(|cell| !cell.is_ascii()).map_or("", String::as_str);
+            print_notice(&format!(
+                "{} is not Unicode, so it was read as {}. If \"{example}\" is spelled wrongly, \
+                 save the file as \"CSV UTF-8\", and repeat this command",
+                file.display(),
+                encoding.name()
+            ));
+        }
+        Ok(table)
     }
 
     pub fn parse(bytes: &[u8]) -> Result<Table, String> {
         if WORKBOOKS.iter().any(|start| bytes.starts_with(start)) {
             return Err(String::from("this is a workbook: save it as CSV"));
         }
-        let text = decode(bytes);
-        let separator = separator_of(&text);
+        let (text, _, is_damaged) = guess_encoding(bytes).decode(bytes);
+        if is_damaged || text.contains('\0') {
+            return Err(String::from("its encoding is unknown: save it as \"CSV UTF-8\""));
+        }
+        let text = text.trim_start_matches(BYTE_ORDER_MARK);
+        let separator = separator_of(text);
         let mut reader = csv::ReaderBuilder::new();
         reader.has_headers(false).flexible(true).delimiter(separator);
         let rows: Result<Vec<Vec<String>>, _> =
@@ -69,25 +89,6 @@ impl Table {
         let bytes = writer.into_inner().map_err(|error| error.to_string())?;
         String::from_utf8(bytes).map_err(|error| error.to_string())
     }
-}
-
-/// Decodes UTF-8, UTF-16, GBK or the western encoding of Windows.
-fn decode(bytes: &[u8]) -> String {
-    let encoding = match (Encoding::for_bom(bytes), bytes.iter().position(|byte| *byte == 0)) {
-        (Some((encoding, _)), _) => encoding,
-        (None, Some(zero)) if zero % 2 == 0 => UTF_16BE,
-        (None, Some(_)) => UTF_16LE,
-        (None, None) => {
-            let text = String::from_utf8(bytes.to_vec()).ok();
-            // `Hélène` in Windows-1252 is valid GBK too, but has no such run of bytes.
-            let has_two_wide = bytes.split(u8::is_ascii).any(|run| run.len() >= 4);
-            match text.or_else(|| decode_chinese_name(bytes).filter(|_| has_two_wide)) {
-                Some(text) => return text,
-                None => WINDOWS_1252,
-            }
-        }
-    };
-    encoding.decode(bytes).0.trim_start_matches(BYTE_ORDER_MARK).to_owned()
 }
 
 /// Returns the sign that the first line has most often outside quotes.
@@ -139,22 +140,36 @@ mod tests {
     fn a_table_is_read_however_it_was_saved() {
         let text = "id;name\r\n\r\n007;张三, 李\r\n";
         let little = |text: &str| text.encode_utf16().flat_map(u16::to_le_bytes).collect();
-        let saved: [Vec<u8>; 8] = [
+        let saved: [Vec<u8>; 5] = [
             text.into(),
             format!("\u{feff};\n{text}").into(),
             format!("sep=;\n{text}").into(),
             text.replace('\n', "").into(),
             little(&format!("\u{feff}{}", text.replace(';', "\t"))),
-            little(text),
-            text.encode_utf16().flat_map(u16::to_be_bytes).collect(),
-            encoding_rs::GBK.encode(text).0.into(),
         ];
         for bytes in saved {
             let table = Table::parse(&bytes).expect("a valid table");
             assert_eq!(table.headings, ["id", "name"]);
             assert_eq!(table.rows, [["007", "张三, 李"]]);
         }
-        assert_eq!(Table::parse(b"name\nH\xe9l\xe8ne").expect("valid").rows, [["Hélène"]]);
+        assert!(Table::parse(&little(text)).unwrap_err().contains("CSV UTF-8"));
+    }
+
+    #[test]
+    fn a_table_in_the_encoding_of_its_system_keeps_its_names() {
+        for (encoding, names) in [
+            ("gbk", ["张三", "李四"]),
+            ("big5", ["陳怡君", "林志豪"]),
+            ("euc-kr", ["김민준", "이서연"]),
+            ("shift_jis", ["佐藤 さくら", "鈴木 太郎"]),
+            ("windows-1250", ["Łukasz Dvořák", "Małgorzata Wójcik"]),
+            ("windows-1251", ["Иван Петров", "Анна Смирнова"]),
+            ("windows-1252", ["Hélène Müller", "José Núñez"]),
+        ] {
+            let encoding = encoding_rs::Encoding::for_label(encoding.as_bytes()).unwrap();
+            let text = format!("name\r\n{}\r\n", names.join("\r\n"));
+            assert_eq!(Table::parse(&encoding.encode(&text).0).unwrap().rows.concat(), names);
+        }
     }
 
     #[test]

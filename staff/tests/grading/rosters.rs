@@ -248,3 +248,21 @@ fn groups_tell_namesakes_apart() {
     let expected = worksheet.replace("A,", "A,100").replace("Ä,", "Ä,65");
     assert_eq!(office.read("out/gradebook.csv"), expected);
 }
+
+#[test]
+fn a_guessed_encoding_gets_a_notice_and_a_corrected_name_keeps_its_row() {
+    let office = Office::with(&[("1001", ""), ("1002", "")]);
+    let roster = |names: [&str; 2]| format!("id,name\n1001,{}\n1002,{}\n", names[0], names[1]);
+    let saved = encoding_rs::EUC_KR.encode(&roster(["김민준", "이서연"])).0.into_owned();
+    fs::write(office.at("roster.csv"), saved).expect("writable");
+    let said = office.grade("--part=2A --roster=roster.csv 1001 1002", 0);
+    assert!(said.contains("read as EUC-KR. If \"김민준\" is spelled wrongly"), "{said}");
+
+    office.write("roster.csv", &roster(["张三", "李四"]));
+    let said = office.grade("--part=2B --roster=roster.csv 1001 1002", 0);
+    assert!(
+        said.contains("김민준_1001 goes to 张三 (1001)") && !said.contains("Unicode"),
+        "{said}"
+    );
+    assert_eq!(office.column("points"), ["200", "200"]);
+}

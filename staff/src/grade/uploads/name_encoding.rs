@@ -1,14 +1,18 @@
 //! Turns the bytes of a file's name into text. Archives from Windows may use a local encoding, such
 //! as GBK, without saying which. The bytes of such a name become `%D5%C5`, so names stay distinct.
-//! The names of students are then read as GBK, if the whole class looks like it.
+//! The encoding of the students' names is then guessed from the whole class.
 
-use encoding_rs::GBK;
+use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
+use encoding_rs::Encoding;
 use std::collections::BTreeSet;
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
 
-/// The bytes from 0x80 in code page 437, the default of zip, up to its last Latin letter but `ß`.
-const CP437_LATIN_LETTERS: &str = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑ";
+pub fn guess_encoding(bytes: &[u8]) -> &'static Encoding {
+    let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
+    detector.feed(bytes, true);
+    detector.guess(None, Utf8Detection::Allow)
+}
 
 pub fn decode_os_name(name: &OsStr) -> String {
     decode_or_escape(name.as_bytes())
@@ -26,41 +30,24 @@ pub fn decode_or_escape(name: &[u8]) -> String {
     name.iter().map(escaped).collect()
 }
 
-/// Returns a name in a zip as text. Code page 437 counts only if it gives Latin letters.
-pub fn decode_zip_name(name: &[u8]) -> String {
-    let latin = |byte: &u8| match byte {
-        b' '..=b'~' if *byte != b'\\' => Some(char::from(*byte)),
-        0xe1 => Some('ß'),
-        _ => CP437_LATIN_LETTERS.chars().nth(usize::from(byte.checked_sub(0x80)?)),
-    };
-    let decoded: Option<String> = name.iter().map(latin).collect();
-    decoded.filter(|_| str::from_utf8(name).is_err()).unwrap_or_else(|| decode_or_escape(name))
-}
-
-/// Decodes the names of a class as GBK, if that gives distinct Chinese names. Returns a notice if
-/// any name is not UTF-8, because other encodings can look like GBK.
+/// Decodes the names of a class that are not UTF-8, unless two names would become equal. Returns a
+/// notice if there are any, because the encoding is a guess.
 pub fn decode_class(names: &mut [String]) -> Option<String> {
     let at = names.iter().position(|name| is_escaped(name))?;
+    let escaped = names.iter().filter(|name| is_escaped(name));
+    let encoding = guess_encoding(&Vec::from_iter(escaped.map(|it| unescaped(it))).join(&b'\n'));
     let decode = |name: &String| match is_escaped(name) {
-        true => decode_chinese_name(&unescaped(name)),
-        // Some names in GBK are valid UTF-8 by chance, as characters of two bytes each.
-        false if name.chars().any(|it| it.len_utf8() > 2) => Some(name.clone()),
-        false => decode_chinese_name(name.as_bytes()).or_else(|| Some(name.clone())),
+        true => encoding.decode_without_bom_handling(&unescaped(name)).0.into_owned(),
+        false => name.clone(),
     };
-    let decoded: Option<Vec<String>> = names.iter().map(decode).collect();
-    let decoded = decoded.filter(|all| all.iter().collect::<BTreeSet<_>>().len() == all.len());
-    let how = if decoded.is_some() { "read as GBK" } else { "shown as bytes" };
-    names.iter_mut().zip(decoded.into_iter().flatten()).for_each(|(name, it)| *name = it);
-    let advice = "For another encoding, convert the names to UTF-8 and grade the folder";
+    let decoded: Vec<String> = names.iter().map(decode).collect();
+    let mut how = String::from("shown as bytes");
+    if BTreeSet::from_iter(&decoded).len() == names.len() {
+        names.clone_from_slice(&decoded);
+        how = format!("read as {}", encoding.name());
+    }
+    let advice = "If that is wrong, convert the names to UTF-8 and grade the folder";
     Some(format!("names that are not UTF-8 are {how}, such as {}. {advice}", names[at]))
-}
-
-/// Decodes GBK. A Chinese name has two adjacent characters, unlike `Müller` in Latin-1.
-pub fn decode_chinese_name(bytes: &[u8]) -> Option<String> {
-    let name = GBK.decode_without_bom_handling_and_without_replacement(bytes)?;
-    let is_chinese = |it: char| ('\u{4e00}'..='\u{9fff}').contains(&it);
-    let has_two = name.split(|it| !is_chinese(it)).any(|run| run.chars().count() >= 2);
-    has_two.then(|| name.into_owned())
 }
 
 /// Whether a name contains a byte that could not be decoded.
@@ -91,28 +78,26 @@ mod tests {
     fn a_name_is_decoded_or_escaped() {
         for (name, expected) in [
             ("张三 100%".as_bytes(), "张三 100%"),
-            (b"Jos\x82 M\x81ller \xa5 \xe1", "José Müller Ñ ß"),
             (b"\xd5\xc5\xc8\xfd_101", "%D5%C5%C8%FD_101"),
             (b"eve\x1b[2J", "eve%1B[2J"),
         ] {
-            assert_eq!(decode_zip_name(name), expected);
+            assert_eq!(decode_or_escape(name), expected);
             assert_eq!(is_escaped(expected), expected.starts_with('%'));
         }
     }
 
     #[test]
-    fn a_class_is_read_as_gbk_only_if_all_its_names_fit() {
+    fn a_class_is_decoded_if_its_names_stay_distinct() {
         let zhang: &[u8] = b"\xd5\xc5\xc8\xfd";
-        for (other, expected, how) in [
-            ("José 5%".as_bytes(), ["张三", "José 5%"], "read as GBK, such as 张三"),
-            ("李四".as_bytes(), ["张三", "李四"], "read as GBK"),
-            // This name is valid UTF-8, and the next one ends with the byte of a backslash.
-            (b"\xd6\xa3\xce\xb0_7", ["张三", "郑伟_7"], "read as GBK"),
-            (b"\xcd\xf5\xd5\x5c", ["张三", "王誠"], "read as GBK"),
-            (b"M\xfcller", ["%D5%C5%C8%FD", "M%FCller"], "shown as bytes"),
-            ("张三".as_bytes(), ["%D5%C5%C8%FD", "张三"], "shown as bytes"),
+        for (saved, expected, how) in [
+            ([zhang, "José 5%".as_bytes()], ["张三", "José 5%"], "read as GBK, such as 张三"),
+            // The second name ends with the byte of a backslash.
+            ([zhang, b"\xcd\xf5\xd5\x5c"], ["张三", "王誠"], "read as GBK"),
+            ([b"\xb1\xe8\xb9\xce\xc1\xd8", b"ann"], ["김민준", "ann"], "read as EUC-KR"),
+            ([b"M\xfcller", b"Jos\xe9"], ["Müller", "José"], "read as windows-1252"),
+            ([zhang, "张三".as_bytes()], ["%D5%C5%C8%FD", "张三"], "shown as bytes"),
         ] {
-            let mut names = [zhang, other].map(decode_or_escape);
+            let mut names = saved.map(decode_or_escape);
             let notice = decode_class(&mut names).expect("a name is not UTF-8");
             assert_eq!(names, expected);
             assert!(notice.contains(how), "{notice}");

@@ -92,7 +92,10 @@ impl SavedRows<'_> {
 
     fn owner_of(&self, grade: &Grade) -> Result<Match, String> {
         let Some(student) = &grade.student else { return self.owner_by_name(grade) };
-        let found = self.people.find(&Clue::of_person(student));
+        let mut found = self.people.find(&Clue::of_person(student));
+        if found.as_ref().is_ok_and(Match::is_nobody) {
+            found = Ok(self.owner_with_corrected_name(grade, student));
+        }
         // Canvas's number outlasts a change of name. Moodle's only tells namesakes apart.
         let is_canvas = self.roster.is_some_and(|it| it.service == Some(Service::Canvas));
         match found {
@@ -102,6 +105,14 @@ impl SavedRows<'_> {
             Ok(found) => Ok(found),
             Err(why) => self.owner_by_upload(grade, student).ok_or(why),
         }
+    }
+
+    /// A row that a list has named stays with its ids, even if the list now has quite another name
+    /// for them, as after a wrong encoding. The ids in other rows may be of another kind.
+    fn owner_with_corrected_name(&self, grade: &Grade, student: &Person) -> Match {
+        let is_from_list = !student.ids.is_empty() && grade.name == student.folder_name();
+        let position = self.people.all.iter().position(|person| person.ids == student.ids);
+        Match::loose(position.filter(|_| is_from_list))
     }
 
     /// Reads the student's number or group in an upload from the roster's own service.

@@ -4,7 +4,7 @@
 use super::{SubmittedFile, SubmittedFiles, UNSUPPORTED_ARCHIVE_MESSAGE, archive_stem};
 use super::{archive_or_nothing, classify_unread_file, is_left_out};
 use super::{is_source_or_manifest, record_if_of_kit, record_skipped};
-use crate::grade::uploads::name_encoding;
+use crate::grade::uploads::name_encoding::decode_or_escape;
 use flate2::read::MultiGzDecoder;
 use std::cell::Cell;
 use std::io::{self, Cursor, Read, Seek};
@@ -94,8 +94,7 @@ impl Unpacker<'_> {
         let mut archive = ZipArchive::new(from)?;
         for number in 0..archive.len() {
             let entry = archive.by_index_raw(number)?;
-            let path =
-                place.join(sanitize_archive_path(entry.name_raw(), name_encoding::decode_zip_name));
+            let path = place.join(sanitize_archive_path(entry.name_raw()));
             let (is_folder, is_link) = (entry.is_dir(), entry.is_symlink());
             let method = entry.compression();
             drop(entry);
@@ -117,8 +116,7 @@ impl Unpacker<'_> {
         let mut archive = tar::Archive::new(BudgetedReader { inner, budget: self.budget });
         for entry in archive.entries()? {
             let entry = entry?;
-            let path = place
-                .join(sanitize_archive_path(&entry.path_bytes(), name_encoding::decode_or_escape));
+            let path = place.join(sanitize_archive_path(&entry.path_bytes()));
             match entry.header().entry_type() {
                 _ if record_if_of_kit(&path, self.files) => {}
                 EntryType::Regular | EntryType::Continuous if must_be_read(&path) => {
@@ -247,15 +245,15 @@ fn too_large_error(what: &str, most: u64) -> io::Error {
 }
 
 /// Returns a path in an archive without the parts that lead out of it: `../a` and `/a` are `a`.
-pub fn sanitize_archive_path(path: &[u8], text: fn(&[u8]) -> String) -> PathBuf {
+pub fn sanitize_archive_path(path: &[u8]) -> PathBuf {
     // Archives from Windows may contain either separator. But in GBK, the second byte of a
     // character may be that of a backslash.
     let has_slash = path.contains(&b'/');
     let mut names = Vec::new();
     for name in path.split(|byte| *byte == b'/') {
         match has_slash && str::from_utf8(name).is_err() {
-            true => names.push(text(name)),
-            false => names.extend(name.split(|byte| *byte == b'\\').map(text)),
+            true => names.push(decode_or_escape(name)),
+            false => names.extend(name.split(|byte| *byte == b'\\').map(decode_or_escape)),
         }
     }
     let rest = names.rsplit(|name| name == "..").next().unwrap_or_default();

@@ -4,7 +4,6 @@
 use super::archives::{UnpackBudget, sanitize_archive_path, unpack};
 use super::{SubmittedFile, SubmittedFiles, entries_within};
 use crate::grade::sample::{tar_gz, zip};
-use crate::grade::uploads::name_encoding::decode_or_escape;
 use std::io::Cursor;
 use std::path::{Path, PathBuf};
 
@@ -47,11 +46,7 @@ fn deflate64_is_read_and_another_method_or_damage_is_named() {
 #[test]
 fn no_path_leads_out() {
     for path in ["../../raft/src/lib.rs", "/raft/src/lib.rs", "a/../raft/./src/lib.rs"] {
-        assert_eq!(
-            sanitize_archive_path(path.as_bytes(), decode_or_escape),
-            Path::new("raft/src/lib.rs"),
-            "{path}"
-        );
+        assert_eq!(sanitize_archive_path(path.as_bytes()), Path::new("raft/src/lib.rs"), "{path}");
         for archive in [zip(&[(path, b"")]), tar_gz(&[(path, b"")])] {
             let files = unpacked(archive, &UnpackBudget::for_size(0)).expect("a valid archive");
             assert_eq!(files.keys().collect::<Vec<_>>(), [Path::new("raft/src/lib.rs")], "{path}");
@@ -97,11 +92,8 @@ fn what_is_damaged_or_no_archive_is_refused_whole() {
 
 #[test]
 fn a_backslash_within_a_character_is_not_a_separator() {
-    assert_eq!(
-        sanitize_archive_path(b"\xd5\\\xc8\xfd/src", decode_or_escape),
-        Path::new("%D5%5C%C8%FD/src")
-    );
-    assert_eq!(sanitize_archive_path(b"\xd5\xc5\\src", decode_or_escape), Path::new("%D5%C5/src"));
+    assert_eq!(sanitize_archive_path(b"\xd5\\\xc8\xfd/src"), Path::new("%D5%5C%C8%FD/src"));
+    assert_eq!(sanitize_archive_path(b"\xd5\xc5\\src"), Path::new("%D5%C5/src"));
 }
 
 #[test]
