@@ -73,6 +73,8 @@ pub trait Membership: Send + Sync + 'static {
 #[derive(Clone)]
 pub struct Identity {
     cluster: String,
+    /// Both sides of a connection must have the same text.
+    settings: String,
     name: String,
     /// Distinguishes two processes that use the same name.
     process: String,
@@ -94,7 +96,14 @@ impl Identity {
             assert!(length <= 200, "name too long: {length} bytes (limit 200): {text:?}");
         }
         let process = format!("{:016x}", labrt::rand::entropy());
-        Identity { cluster, name, process, encryption: None, membership: None }
+        let settings = String::new();
+        Identity { cluster, settings, name, process, encryption: None, membership: None }
+    }
+
+    /// Refuses every peer that describes its settings with another text, of at most 200 bytes.
+    #[must_use]
+    pub fn with_settings(self, settings: String) -> Identity {
+        Identity { settings, ..self }
     }
 
     /// Encrypts all connections of this identity, incoming and outgoing.

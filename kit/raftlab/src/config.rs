@@ -6,7 +6,7 @@ use labrpc::tcp::Identity;
 use serde::Deserialize;
 use std::collections::BTreeSet;
 use std::fs;
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -30,6 +30,9 @@ pub struct Config {
     pub founders: Option<usize>,
     /// The files for encrypted connections. Without them, nothing is encrypted.
     pub tls: Option<TlsFiles>,
+    /// Whether a server without TLS may listen on an address that other machines can reach.
+    #[serde(default)]
+    trusted_network: bool,
     #[serde(rename = "server")]
     pub servers: Vec<ServerEntry>,
 }
@@ -160,11 +163,39 @@ impl Config {
             service::UNNAMED => self.name.clone(),
             service => format!("{} ({service})", self.name),
         };
-        let identity = Identity::new(cluster, name);
+        let identity = Identity::new(cluster, name).with_settings(self.shared_settings());
         match &self.tls {
             None => Ok(identity),
             Some(files) => Ok(identity.encrypted(load_encryption(files)?)),
         }
+    }
+
+    /// Describes the settings on which acknowledged writes depend. The first two say what a
+    /// majority is, and `sync` says what its acknowledgement means.
+    fn shared_settings(&self) -> String {
+        let founders = self.founders.map_or("no founders".into(), |it| format!("founders = {it}"));
+        format!("{} [[server]], {founders} and sync = {}", self.servers.len(), self.sync)
+    }
+
+    /// Returns the addresses on which a server listens.
+    ///
+    /// # Errors
+    /// If other machines could connect without a certificate, and the file does not allow that.
+    pub(crate) fn listening_addresses(&self, id: usize) -> Result<Vec<SocketAddr>, String> {
+        let entry = self.server(id)?;
+        let address = entry.listen.as_ref().unwrap_or(&entry.address);
+        let found = address.to_socket_addrs();
+        let found = found.map_err(|error| format!("cannot listen on {address}: {error}"))?;
+        let found = Vec::from_iter(found);
+        let is_local = found.iter().all(|it| it.ip().to_canonical().is_loopback());
+        if is_local || self.tls.is_some() || self.trusted_network {
+            return Ok(found);
+        }
+        Err(format!(
+            "anyone who can reach {address} could read and change every key: add [tls] to the \
+             cluster's file (docs/real-machines.md#encryption). If you trust every machine and \
+             user on that network, put `trusted_network = true` in its first line instead"
+        ))
     }
 
     /// Checks that the members of the cluster may change.

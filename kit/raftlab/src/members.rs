@@ -3,10 +3,9 @@
 //!
 //! Without this check, these mistakes would silently lose acknowledged writes:
 //!
-//! - Clusters of different sizes. A majority of three servers and a majority of five need not share
-//!   a server. So servers with different lists do not talk to each other, and a server does not use
-//!   data from a cluster of a different size. Addresses may change, because the ID identifies a
-//!   server.
+//! - Other founders or another size. Two such majorities need not share a server. So a server does
+//!   not use data that began with other numbers than its file has, and the greeting of `labrpc`
+//!   compares the files. Addresses may change, because the ID identifies a server.
 //! - Lost data. A server without its data has forgotten its votes, and entries that other servers
 //!   rely on. So each data directory gets a random number when it is first used, and other servers
 //!   remember this number. If a server returns with a different number, it has lost its data, and
@@ -75,6 +74,8 @@ struct ClusterRecord {
 #[serde(default)]
 struct DataHistory {
     origin: JournalOrigin,
+    /// The number of members with which the data began, if it began with this record.
+    founders: Option<usize>,
     starts: StartHistory,
     /// The last start of each other server that this server has seen, by name.
     seen: BTreeMap<String, StartId>,
@@ -108,24 +109,22 @@ pub(crate) struct StartConditions {
     pub(crate) removed_in: Option<u64>,
     /// The fingerprint of the journal, or `None` if the journal is empty.
     pub(crate) journal_fingerprint: Option<u64>,
+    /// The setting in the cluster's file.
+    pub(crate) founders: Option<usize>,
 }
 
 /// The information that one server sends another when they connect.
 #[derive(Serialize, Deserialize)]
 struct Greeting {
-    servers: usize,
     data: String,
     replaces: bool,
     /// The number of the receiver's data directory, if the sender has seen it.
     yours: Option<String>,
-    #[serde(default)]
     origin: JournalOrigin,
-    #[serde(default)]
     starts: StartHistory,
     /// The last start of the receiver that the sender has seen.
     your_start: Option<StartId>,
     /// The numbers of the receiver's last data directories that have been replaced.
-    #[serde(default)]
     replaced: Vec<String>,
 }
 
@@ -133,8 +132,8 @@ impl MembershipGuard {
     /// Reads the record of the server with this ID, or creates it, and adds this start.
     ///
     /// # Errors
-    /// If the data belongs to a cluster of a different size, if it is an older copy, or if the file
-    /// cannot be used.
+    /// If the data belongs to a cluster with another size or other founders, if it is an older
+    /// copy, or if the file cannot be used.
     pub(crate) fn open(
         directory: &Path,
         id: usize,
@@ -160,6 +159,14 @@ impl MembershipGuard {
             ));
         }
         let past = &mut known.past;
+        if let Some(first) = past.founders.filter(|it| *it != opening.founders.unwrap_or(servers)) {
+            return Err(format!(
+                "`{}` began with {first} of the servers as founders, and that cannot change: set \
+                 `founders = {first}`. If the other servers began with another number, move this \
+                 directory away instead, because it is not part of their cluster",
+                directory.display()
+            ));
+        }
         if past.is_outdated
             || opening.journal_fingerprint.is_some_and(|it| past.outgrown.contains(&it))
         {
@@ -200,14 +207,6 @@ impl MembershipGuard {
     /// that this server itself has lost its data.
     fn check_greeting(&self, caller: usize, told: &Greeting) -> Result<Option<String>, String> {
         let mut known = self.record.lock();
-        let servers = known.met.len();
-        if told.servers != servers {
-            return Ok(Some(format!(
-                "this cluster has {}, but your file lists {}: all servers need the same list",
-                format_server_count(servers),
-                told.servers
-            )));
-        }
         self.check_own_data(&mut known, caller, told)?;
         let refusal = known.reason_to_refuse(caller, told);
         if refusal.is_none() && known.record_greeting(caller, told) {
@@ -265,11 +264,12 @@ impl ClusterRecord {
             );
         }
         info!("recording in {RECORD_FILE} that the cluster has {}", format_server_count(servers));
-        let (data, past) =
-            (format!("{:016x}", entropy()), DataHistory { origin, ..DataHistory::default() });
+        let founders =
+            (origin == JournalOrigin::Empty).then(|| opening.founders.unwrap_or(servers));
+        let past = DataHistory { origin, founders, ..DataHistory::default() };
         ClusterRecord {
             version: RECORD_VERSION,
-            data,
+            data: format!("{:016x}", entropy()),
             replaces_lost_data: false,
             met: vec![None; servers],
             past,
@@ -331,13 +331,11 @@ impl Membership for MembershipGuard {
     fn tell(&self, to: &str) -> String {
         let known = self.record.lock();
         let yours = parse_server_id(to).and_then(|to| known.met.get(to).cloned().flatten());
-        let (servers, data, replaces) =
-            (known.met.len(), known.data.clone(), known.replaces_lost_data);
+        let (data, replaces) = (known.data.clone(), known.replaces_lost_data);
         let (origin, starts) = (known.past.origin, known.past.starts.clone());
         let your_start = known.past.seen.get(to).copied();
         let replaced = known.past.replaced.get(to).cloned().unwrap_or_default();
-        let told =
-            Greeting { servers, data, replaces, yours, origin, starts, your_start, replaced };
+        let told = Greeting { data, replaces, yours, origin, starts, your_start, replaced };
         serde_json::to_string(&told).expect("plain data")
     }
 

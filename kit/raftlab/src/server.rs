@@ -35,6 +35,7 @@ pub fn run(config: &Config, id: usize, after_loss: bool) -> Result<tcp::TcpServe
     // The disk may come from an earlier release.
     labgob::read_renamed_types();
     let entry = config.server(id)?;
+    let addresses = config.listening_addresses(id)?;
     let directory = config.data.join(format!("server-{id}"));
     let disk = Arc::new(open_disk(config, id, &directory)?);
     let members = Arc::new(open_members(config, id, &directory, &disk, after_loss)?);
@@ -65,7 +66,7 @@ pub fn run(config: &Config, id: usize, after_loss: bool) -> Result<tcp::TcpServe
         build_server(config.service(), ends.collect(), id, disk, config.max_log_bytes, after_loss);
     let server = Server::elsewhere(filtered(ClientEnd::over(doorman)));
     let address = entry.listen.as_ref().unwrap_or(&entry.address);
-    let listening = tcp::TcpServer::listen(address, me, server)
+    let listening = tcp::TcpServer::listen(&addresses[..], me, server)
         .map_err(|error| format!("cannot listen on {address}: {error}"))?;
     info!("{} of cluster {} is listening on {address}", entry.name(), config.name);
     Ok(listening)
@@ -137,12 +138,9 @@ fn open_members(
         }
         _ => None,
     };
-    MembershipGuard::open(
-        directory,
-        id,
-        servers,
-        &StartConditions { replaces, removed_in, journal_fingerprint },
-    )
+    let founders = config.founders;
+    let conditions = StartConditions { replaces, removed_in, journal_fingerprint, founders };
+    MembershipGuard::open(directory, id, servers, &conditions)
 }
 
 /// Whether a Raft on this disk takes all listed servers for members. The disk stays unchanged.

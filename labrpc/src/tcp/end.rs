@@ -179,10 +179,10 @@ impl Shared {
         // A peer that accepts no bytes for this long has stopped, so the connection is closed.
         socket.set_write_timeout(Some(HANDSHAKE_TIMEOUT))?;
         let mut stream = self.identity.connect(socket.try_clone()?, &self.address)?;
-        let Identity { cluster, name, process, membership, .. } = &self.identity;
+        let Identity { cluster, settings, name, process, membership, .. } = &self.identity;
         let told = membership.as_ref().map(|members| members.tell(&self.server));
         let told = told.unwrap_or_default();
-        let words = [hello::KIT_VERSION, cluster, &self.server, name, process, &told];
+        let words = [hello::KIT_VERSION, cluster, settings, &self.server, name, process, &told];
         hello::write(&mut stream, &words)?;
         let [refused] = hello::read(&mut stream)?;
         if !refused.is_empty() {

@@ -1,5 +1,5 @@
 //! The greeting at the start of a TCP connection. Before any call, both sides send their protocol,
-//! their cluster and their name. A side that refuses the other tells it why.
+//! and the caller sends its cluster, its settings and its name. A refusal says why.
 //!
 //! ```text
 //! "raftlab\n" | protocol u16 | count u8 of texts | each text: length u16, UTF-8
@@ -14,7 +14,7 @@ use std::io::{self, ErrorKind, Read, Write};
 const MAGIC: &[u8; 8] = b"raftlab\n";
 
 /// The version of the protocol, which covers the greeting and the frames that follow.
-const PROTOCOL: u16 = 2;
+const PROTOCOL: u16 = 3;
 
 /// The kit's version. Servers of different versions send each other different messages.
 pub(super) const KIT_VERSION: &str = env!("CARGO_PKG_VERSION");

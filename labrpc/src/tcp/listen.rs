@@ -118,9 +118,9 @@ impl Shared {
         socket.set_write_timeout(Some(HANDSHAKE_TIMEOUT))?;
         socket.set_nodelay(true)?;
         let mut stream = self.identity.accept(socket.try_clone()?)?;
-        let [version, cluster, to, name, process, told] = hello::read(&mut stream)?;
-        let doubt =
-            self.mismatch(&version, &cluster, &to).or_else(|| self.name_conflict(&name, &process));
+        let [version, cluster, settings, to, name, process, told] = hello::read(&mut stream)?;
+        let doubt = self.mismatch([&version, &cluster, &settings], &to);
+        let doubt = doubt.or_else(|| self.name_conflict(&name, &process));
         // This check comes last because it remembers the caller, and a caller refused above is not
         // a member.
         let members = self.identity.membership.as_ref().filter(|_| !told.is_empty());
@@ -152,9 +152,10 @@ impl Shared {
         Ok(())
     }
 
-    /// Returns the reason to refuse a peer with this version and cluster that wants to reach `to`.
-    fn mismatch(&self, version: &str, cluster: &str, to: &str) -> Option<String> {
-        let Identity { cluster: ours, name, .. } = &self.identity;
+    /// Returns the reason to refuse a peer that wants to reach `to`. Without encryption, the
+    /// cluster's name is all that a caller needs, so a stranger learns neither it nor the settings.
+    fn mismatch(&self, [version, cluster, settings]: [&str; 3], to: &str) -> Option<String> {
+        let Identity { settings: ours, name, .. } = &self.identity;
         let short = |text: &str| text.chars().take(200).collect::<String>();
         if version != hello::KIT_VERSION {
             let theirs = short(version);
@@ -164,8 +165,15 @@ impl Shared {
                 hello::KIT_VERSION
             ));
         }
-        if cluster != ours {
-            return Some(format!("this is cluster {ours:?}, not {:?}", short(cluster)));
+        if cluster != self.identity.cluster {
+            return Some(format!("this is not cluster {:?}", short(cluster)));
+        }
+        if settings != ours {
+            return Some(format!(
+                "this server has {ours}, but the caller has {}: all servers and clients need the \
+                 same settings",
+                short(settings)
+            ));
         }
         (to != name).then(|| format!("this is {name}, not {}: check the addresses", short(to)))
     }

@@ -119,7 +119,7 @@ fn whoever_does_not_fit_is_refused_and_told_why() {
     let server = listen("127.0.0.1:0");
     let version = hello::KIT_VERSION;
     let refusal = |[version, cluster, to, name]: [&str; 4]| {
-        refusal(&server, &[version, cluster, to, name, "a", ""])
+        refusal(&server, &[version, cluster, "", to, name, "a", ""])
     };
     assert_eq!(
         refusal(["2020.1", "test", "S1", "S2"]),
@@ -128,7 +128,7 @@ fn whoever_does_not_fit_is_refused_and_told_why() {
              need the same version"
         )
     );
-    assert_eq!(refusal([version, "other", "S1", "S2"]), "this is cluster \"test\", not \"other\"");
+    assert_eq!(refusal([version, "other", "S1", "S2"]), "this is not cluster \"other\"");
     assert_eq!(refusal([version, "test", "S3", "S2"]), "this is S1, not S3: check the addresses");
     let two = "another process is already connected as S1: give each process its own name";
     assert_eq!(refusal([version, "test", "S1", "S1"]), two);
@@ -140,7 +140,7 @@ fn of_two_processes_with_one_name_the_second_is_refused() {
     let server = listen("127.0.0.1:0");
     let first = end_to(server.address());
     soon(|| first.call(&Double(1)));
-    let words = [hello::KIT_VERSION, "test", "S1", "S2", "another", ""];
+    let words = [hello::KIT_VERSION, "test", "", "S1", "S2", "another", ""];
     let refused = refusal(&server, &words);
     assert_eq!(
         refused,
@@ -167,7 +167,7 @@ fn a_browser_harms_nobody() {
 fn a_request_that_cannot_be_decoded_harms_nobody() {
     let server = listen("127.0.0.1:0");
     let mut stream = TcpStream::connect(server.address()).unwrap();
-    hello::write(&mut stream, &[hello::KIT_VERSION, "test", "S1", "S2", "a", ""]).unwrap();
+    hello::write(&mut stream, &[hello::KIT_VERSION, "test", "", "S1", "S2", "a", ""]).unwrap();
     assert_eq!(hello::read(&mut stream).unwrap(), [""]);
     let caller = Connection::begin(stream, Mute).unwrap().to(0, Some(Duration::from_secs(20)));
     assert_eq!(caller.call("Arithmetic.Double", b"nonsense", None), None);
@@ -201,7 +201,7 @@ fn members_compare_what_they_know_and_clients_need_not() {
     server.on(|Double(number)| number * 2);
     let me = Identity::new("test", "S1").member(Arc::new(Only("three")));
     let server = TcpServer::listen("127.0.0.1:0", me, server).unwrap();
-    let words = |told| [hello::KIT_VERSION, "test", "S1", "S2", "a", told];
+    let words = |told| [hello::KIT_VERSION, "test", "", "S1", "S2", "a", told];
     assert_eq!(refusal(&server, &words("four to S1")), "who are you?");
     let member = Identity::new("test", "S2").member(Arc::new(Only("three")));
     for caller in [member, Identity::new("test", "client")] {
@@ -231,7 +231,7 @@ fn a_server_that_is_dropped_during_a_greeting_does_not_serve_that_caller() {
     let me = Identity::new("test", "S1").member(Arc::new(Slow(barrier.clone())));
     let server = TcpServer::listen("127.0.0.1:0", me, Server::new()).unwrap();
     let mut stream = TcpStream::connect(server.address()).unwrap();
-    hello::write(&mut stream, &[hello::KIT_VERSION, "test", "S1", "S2", "a", "told"]).unwrap();
+    hello::write(&mut stream, &[hello::KIT_VERSION, "test", "", "S1", "S2", "a", "told"]).unwrap();
     barrier.wait();
     drop(server);
     barrier.wait();
@@ -247,7 +247,7 @@ fn who_does_not_answer_any_more_is_given_up() {
     let _end = end_to(listener.local_addr().unwrap());
     let accept = || {
         let (mut stream, _) = listener.accept().unwrap();
-        let _: [String; 6] = hello::read(&mut stream).unwrap();
+        let _: [String; 7] = hello::read(&mut stream).unwrap();
         hello::write(&mut stream, &[""]).unwrap();
         stream
     };

@@ -90,3 +90,24 @@ fn members_change_only_if_founders_is_set() {
     assert!(config("founders = 1\n").require_founders().is_ok());
     assert!(config("").require_founders().is_err());
 }
+
+#[test]
+fn other_machines_can_connect_only_with_tls_or_on_a_trusted_network() {
+    let tls = "tls = { certificate = 'a', key = 'b', authority = 'c' }";
+    let listens = |setting: &str, host: &str| {
+        let by_address = TWO.replace("127.0.0.1", host);
+        let by_listen = format!("{TWO}listen = '{host}:7002'");
+        [by_address, by_listen].map(|text| {
+            Config::parse(&format!("{setting}\n{text}")).unwrap().listening_addresses(1).is_ok()
+        })
+    };
+    for host in ["127.0.0.1", "127.0.1.1", "[::1]", "[::ffff:127.0.0.1]"] {
+        assert_eq!(listens("", host), [true; 2], "{host}");
+    }
+    for host in ["0.0.0.0", "[::]", "192.0.2.1"] {
+        assert_eq!(listens("", host), [false; 2], "{host}");
+        assert_eq!(listens("trusted_network = false", host), [false; 2], "{host}");
+        assert_eq!(listens("trusted_network = true", host), [true; 2], "{host}");
+        assert_eq!(listens(tls, host), [true; 2], "{host}");
+    }
+}

@@ -48,13 +48,14 @@ fn servers_that_start_again_are_known() {
 }
 
 #[test]
-fn servers_of_unequal_lists_are_refused() {
+fn data_keeps_the_founders_with_which_it_began() {
     let cluster = Directories::new();
-    let (one, other) = (cluster.start(0, 3, true), cluster.start(1, 5, true));
-    let refused = connect(&other, &one).unwrap().unwrap();
-    assert!(refused.starts_with("this cluster has 3 servers, but your file lists 5"), "{refused}");
-    assert!(connect(&one, &other).unwrap().is_some());
-    cluster.start(0, 3, false);
+    let opens = |id, founders| {
+        let opening = StartConditions { founders, ..StartConditions::default() };
+        MembershipGuard::open(&cluster.directory(id), id, 5, &opening).is_ok()
+    };
+    assert_eq!([None, Some(3), Some(5)].map(|it| opens(0, it)), [true, false, true]);
+    assert_eq!([Some(3), None, Some(3)].map(|it| opens(1, it)), [true, false, true]);
 }
 
 #[test]

@@ -18,7 +18,7 @@ fn a_returning_server_votes_only_once_it_has_the_log() {
     let folder = tempfile::tempdir().unwrap();
     let passes = |removed_in, sent: Fact| {
         // Each message follows a restart, which must not end the restrictions.
-        let opening = StartConditions { replaces: true, removed_in, journal_fingerprint: None };
+        let opening = StartConditions { replaces: true, removed_in, ..StartConditions::default() };
         let members = Arc::new(MembershipGuard::open(folder.path(), 2, 3, &opening).unwrap());
         let end = filter_until_caught_up(ClientEnd::over(Accepts), members);
         Transport::call(&end, "", &[], Some(&sent)).is_some()

@@ -26,7 +26,7 @@ fn other_protocols_are_named() {
     assert_eq!(refusal(b""), "closed the connection without answering");
     assert_eq!(
         refusal(b"raftlab\n\x07\x00"),
-        "speaks version 7 of the protocol, but this program speaks version 2"
+        "speaks version 7 of the protocol, but this program speaks version 3"
     );
 }
 

@@ -2,6 +2,8 @@
 
 #![forbid(unsafe_code)]
 
+mod settings;
+
 use kvraft::ServerId;
 use labrt::thread;
 use labrt::time::{Duration, Instant};
@@ -86,11 +88,15 @@ impl ServerProcesses {
         assert!(status.code() == Some(2) && said.contains(reason), "{status}: {said}");
     }
 
-    /// Runs the client. Returns its exit code, and its output followed by its errors.
-    fn client(&self, words: &str) -> (Option<i32>, String) {
+    fn client_command(&self, words: &str) -> Command {
         let mut command = Command::new(env!("CARGO_BIN_EXE_raftlab-client"));
         command.arg("--config").arg(self.file()).args(words.split(' '));
-        let output = command.output().unwrap();
+        command
+    }
+
+    /// Runs the client. Returns its exit code, and its output followed by its errors.
+    fn client(&self, words: &str) -> (Option<i32>, String) {
+        let output = self.client_command(words).output().unwrap();
         (output.status.code(), String::from_utf8([output.stdout, output.stderr].concat()).unwrap())
     }
 
@@ -212,24 +218,6 @@ fn a_cluster_of_an_earlier_release_changes_its_members() {
         assert_eq!(clients.change_members(2, joins), Err(refused.to_owned()));
     }
     assert_eq!(clients.get("x"), expected);
-}
-
-#[test]
-fn a_cluster_does_not_grow_by_its_file() {
-    let mut cluster = ServerProcesses::new(3);
-    let three = fs::read_to_string(cluster.file()).unwrap();
-    let second = three.find("[[server]]\nid = 1").unwrap();
-    fs::write(cluster.file(), &three[..second]).unwrap();
-    let server = cluster.start(0, &[]);
-    cluster.clients().clerk().put("x", "1");
-    cluster.signal(server, Signal::TERM);
-    cluster.end(server);
-    fs::write(cluster.file(), three).unwrap();
-    let server = cluster.start(0, &[]);
-    let (status, said) = cluster.end(server);
-    assert_eq!(status.code(), Some(2));
-    let expected = "belongs to a cluster of 1 server, but the cluster's file lists 3";
-    assert!(said.contains(expected), "{said}");
 }
 
 #[test]
