@@ -213,7 +213,7 @@ fn merged_text(
         "you have changed it, and a merge needs the original file, which is not in your \
          Git history",
     )?;
-    if manifest_merge::is_of_cargo(path) {
+    if manifest_merge::is_merged_by_keys(path) {
         let merged = manifest_merge::merge(own, Some(&base), new);
         return merged.filter(|it| it.conflicts.is_empty()).map(|it| it.text).ok_or(conflict);
     }

@@ -2,11 +2,12 @@
 //! handed out stays where it is.
 
 use crate::files::{LOCK_FILE, Scratch, has_extension, in_student_crate, is_litter};
-use crate::manifest_merge::Merged;
+use crate::manifest_merge::{Conflict, Merged};
 use crate::old_tree::parse;
 use crate::plan::{Change, Outcome, Plan};
 use crate::{git, manifest_merge};
 use course::Solutions;
+use restrictions::hash;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
@@ -71,17 +72,8 @@ fn plan_file(plan: &mut Plan, scratch: &Scratch, path: &Path) {
         );
     } else if let Some(merged) = merge(plan, scratch, path) {
         plan.set(path, Change { text: Some(merged.text), is_copied: true });
-        if old.original_text(path).is_some() {
-            plan.note_merge(path);
-        } else {
-            let what = "kept the entries that you added. All other entries have the newer \
-                        version's values, because the original file is not in your Git history";
-            plan.note(Outcome::Merged, format!("{name}: {what}"));
-        }
-        for key in merged.conflicts {
-            let what = "the newer version's change replaces yours";
-            plan.note(Outcome::Replaced, format!("{name}: you had changed {key}, but {what}"));
-        }
+        plan.note_merge(path);
+        merged.conflicts.iter().for_each(|conflict| note_conflict(plan, path, conflict));
     } else {
         let what = if text.is_some() { "replaces" } else { "removes" };
         plan.set(path, Change { text, is_copied: true });
@@ -90,12 +82,27 @@ fn plan_file(plan: &mut Plan, scratch: &Scratch, path: &Path) {
     }
 }
 
+fn note_conflict(plan: &mut Plan, path: &Path, conflict: &Conflict) {
+    let Conflict { key, own, new, is_kept } = conflict;
+    let [own, new] =
+        [own, new].map(|text| text.as_ref().map_or("no entry".into(), |it| format!("`{it}`")));
+    let (outcome, what) = match is_kept {
+        true => (Outcome::Kept, format!("your {key} stays, although the newer version has {new}")),
+        false => (Outcome::Replaced, format!("the kit needs {new} for {key}, where you had {own}")),
+    };
+    plan.note(outcome, format!("{}: {what}", path.display()));
+}
+
 /// Merged sources of the kit might not compile, and grading uses the originals anyway.
 fn merge(plan: &Plan, scratch: &Scratch, path: &Path) -> Option<Merged> {
     let old = plan.old;
     let new = plan.new.files.get(path).filter(|_| !has_extension(path, "rs"))?;
-    if manifest_merge::is_of_cargo(path) {
-        return manifest_merge::merge(&old.files[path], old.original_text(path).as_deref(), new);
+    if manifest_merge::is_merged_by_keys(path) {
+        let own = &old.files[path];
+        let is_original = |text: &Vec<u8>| old.original(path) == Some(&hash(text));
+        let restored = || manifest_merge::without_additions(own, new).filter(is_original);
+        let base = old.original_text(path).or_else(restored);
+        return manifest_merge::merge(own, base.as_deref(), new);
     }
     let text = old.merge(scratch, path, new)?;
     let is_valid = !has_extension(path, "toml") || parse(&text).is_some();

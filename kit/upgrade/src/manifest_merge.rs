@@ -1,6 +1,7 @@
-//! Merges Cargo's files by their keys, and their lists as sets. Lines would conflict wherever both
-//! sides add a member or a dependency at the same place.
+//! Merges manifests and settings by their keys, and their lists as sets. Lines would conflict
+//! wherever both sides add a member or a dependency at the same place.
 
+use crate::files::has_extension;
 use crate::manifest::{Entry, Manifest, Name, Section};
 use crate::old_tree::parse;
 use std::path::Path;
@@ -10,8 +11,18 @@ mod tests;
 
 pub struct Merged {
     pub text: Vec<u8>,
-    /// The keys that both sides have changed. They have the kit's values.
-    pub conflicts: Vec<String>,
+    pub conflicts: Vec<Conflict>,
+}
+
+/// An entry for which the owner and the newer version have different values, and either may have
+/// changed it. `None` is an entry that was removed.
+#[derive(Debug, PartialEq)]
+pub struct Conflict {
+    pub key: String,
+    pub own: Option<String>,
+    pub new: Option<String>,
+    /// Otherwise the owner's statement has become a comment.
+    pub is_kept: bool,
 }
 
 /// The owner's version of something, the kit's as it was handed out, and the kit's newer one.
@@ -22,12 +33,19 @@ struct Versions<'v, T> {
     new: Option<&'v T>,
 }
 
-pub fn is_of_cargo(path: &Path) -> bool {
-    path.ends_with("Cargo.toml") || path == Path::new(crate::Vendor::CONFIGURATION)
+/// The table of the course is no setting, because the tests depend on all of it.
+pub fn is_merged_by_keys(path: &Path) -> bool {
+    path.ends_with("Cargo.toml") || has_extension(path, "toml") && !path.starts_with("tests")
 }
 
-/// Without a base, whatever only the owner's text has counts as the owner's addition, and the kit's
-/// values win. Returns `None` if a text or the result is not TOML.
+/// Whether the kit's code may not compile with another value in this section of a manifest.
+fn is_needed_by_kit(section: &str) -> bool {
+    ["workspace", "workspace.package", "package", "features", "lib"].contains(&section)
+        || section.contains("dependencies")
+}
+
+/// Without a base, whatever only the owner's text has counts as the owner's addition, and every
+/// other difference is a conflict. Returns `None` if a text or the result is not TOML.
 pub fn merge(own: &[u8], base: Option<&[u8]>, new: &[u8]) -> Option<Merged> {
     let own = Manifest::parse(own)?;
     let new = Manifest::parse(new)?;
@@ -43,17 +61,38 @@ pub fn merge(own: &[u8], base: Option<&[u8]>, new: &[u8]) -> Option<Merged> {
     parse(&text).map(|_| Merged { text, conflicts })
 }
 
-/// Returns the owner's text without its additions.
+/// Returns the owner's text without its additions. That is the base, if the owner has only added.
+pub fn without_additions(own: &[u8], new: &[u8]) -> Option<Vec<u8>> {
+    let shared = shared_entries(&Manifest::parse(own)?, &Manifest::parse(new)?, |_, _, _| true);
+    Some(shared.to_string().into_bytes())
+}
+
+/// Leaves out the values that the owner may have changed. Only the kit changes its version and the
+/// entries of its own crates.
 fn guessed_base(own: &Manifest, new: &Manifest) -> Manifest {
+    shared_entries(own, new, |section, own, new| {
+        let is_version = section == "workspace.package" && own.name.0 == "version";
+        is_version || new.value.get("path").is_some() || own.value == new.value
+    })
+}
+
+/// Returns the owner's entries that both texts have: the common items of lists, and the other
+/// values that `is_wanted` accepts. It gets the name of the section, and both entries.
+fn shared_entries(
+    own: &Manifest,
+    new: &Manifest,
+    is_wanted: fn(&str, &Entry, &Entry) -> bool,
+) -> Manifest {
     let mut base = own.clone();
     base.0.retain_mut(|section| {
         let Some(newer) = new.section(&section.name) else { return false };
         section.entries.retain_mut(|entry| {
             let Some(newer) = newer.entry(&entry.name) else { return false };
-            if let Some((mut strings, newer)) = entry.strings().zip(newer.strings()) {
-                strings.retain(|string| newer.contains(string));
-                *entry = entry.with_strings(&strings);
-            }
+            let Some((mut strings, items)) = entry.strings().zip(newer.strings()) else {
+                return is_wanted(&section.name.0, entry, newer);
+            };
+            strings.retain(|string| items.contains(string));
+            *entry = entry.with_strings(&strings);
             true
         });
         true
@@ -71,15 +110,21 @@ fn union<'n>(names: impl Iterator<Item = &'n Name>) -> Vec<&'n Name> {
     union
 }
 
-fn merge_section(versions: Versions<Section>, conflicts: &mut Vec<String>) -> Option<Section> {
+fn merge_section(versions: Versions<Section>, conflicts: &mut Vec<Conflict>) -> Option<Section> {
     let Versions { own, base, new } = versions;
     let mut section = Section { entries: Vec::new(), ..new.or(own)?.clone() };
     let entries = new.into_iter().chain(own).flat_map(|section| &section.entries);
     for name in union(entries.map(|entry| &entry.name)) {
         let [own, base, new] = [own, base, new].map(|section| section?.entry(name));
-        let entry = merge_entry(Versions { own, base, new }).unwrap_or_else(|Conflict| {
-            conflicts.push(format!("{}.{}", section.name.0, name.0));
-            new.cloned()
+        let entry = merge_entry(Versions { own, base, new }).unwrap_or_else(|BothChanged| {
+            let text = |entry: Option<&Entry>| Some(entry?.statement.trim().to_owned());
+            let key = format!("{}.{}", section.name.0, name.0).trim_start_matches('.').to_owned();
+            let is_kept = new.is_none() || !is_needed_by_kit(&section.name.0);
+            conflicts.push(Conflict { key, own: text(own), new: text(new), is_kept });
+            let mut entry = if is_kept { own } else { new }?.clone();
+            let replaced = own.filter(|_| !is_kept).into_iter().flat_map(|it| it.statement.lines());
+            entry.comments.extend(replaced.map(|line| format!("# before the upgrade: {line}\n")));
+            Some(entry)
         });
         section.entries.extend(entry);
     }
@@ -87,10 +132,10 @@ fn merge_section(versions: Versions<Section>, conflicts: &mut Vec<String>) -> Op
     (!is_removed || !section.entries.is_empty()).then_some(section)
 }
 
-struct Conflict;
+struct BothChanged;
 
 /// Returns `None` for an entry that is removed.
-fn merge_entry(versions: Versions<Entry>) -> Result<Option<Entry>, Conflict> {
+fn merge_entry(versions: Versions<Entry>) -> Result<Option<Entry>, BothChanged> {
     let Versions { own, base, new } = versions;
     let [own_value, base_value, new_value] = [own, base, new].map(|entry| Some(&entry?.value));
     if new == base {
@@ -105,11 +150,11 @@ fn merge_entry(versions: Versions<Entry>) -> Result<Option<Entry>, Conflict> {
     if new_value == base_value || new_value == own_value {
         return Ok(own.cloned());
     }
-    let new = new.ok_or(Conflict)?;
-    let own = own.ok_or(Conflict)?;
-    let added = own.strings().ok_or(Conflict)?;
+    let new = new.ok_or(BothChanged)?;
+    let own = own.ok_or(BothChanged)?;
+    let added = own.strings().ok_or(BothChanged)?;
     let base = base.and_then(Entry::strings).unwrap_or_default();
-    let mut strings = new.strings().ok_or(Conflict)?;
+    let mut strings = new.strings().ok_or(BothChanged)?;
     strings.retain(|string| added.contains(string) || !base.contains(string));
     for string in added {
         if !base.contains(&string) && !strings.contains(&string) {

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 const BASE: &str = "[workspace]\nmembers = [\n    'a',\n    'c',\n]\n\n[deps]\none = '1'\n";
 
-fn merged(own: &str, base: Option<&str>, new: &str) -> (String, Vec<String>) {
+fn merged(own: &str, base: Option<&str>, new: &str) -> (String, Vec<Conflict>) {
     let merged = merge(own.as_bytes(), base.map(str::as_bytes), new.as_bytes()).expect("TOML");
     (String::from_utf8(merged.text).expect("text"), merged.conflicts)
 }
@@ -18,12 +18,12 @@ fn value(text: &str) -> Value {
 fn additions_at_the_same_place_are_both_kept_with_or_without_a_base() {
     let own = BASE.replace("'a',", "'a',\n    'mine', # fuzzes\n    # 'slow',")
         + "# Why.\nmine = '2'\n[net]\nretry = 5";
-    let new = BASE.replace("'a',", "'a',\n    'b',").replace("'1'", "'1.1'") + "two = '2'\n";
+    let new = BASE.replace("'a',", "'a',\n    'b',") + "two = '2'\n";
     for base in [Some(BASE), None] {
         let (text, conflicts) = merged(&own.replace('\n', "\r\n"), base, &new);
         let expected = json!({
             "workspace": { "members": ["a", "b", "c", "mine"] },
-            "deps": { "one": "1.1", "two": "2", "mine": "2" },
+            "deps": { "one": "1", "two": "2", "mine": "2" },
             "net": { "retry": 5 },
         });
         assert_eq!(value(&text), expected);
@@ -41,10 +41,23 @@ fn a_removal_by_either_side_stays() {
 }
 
 #[test]
-fn a_value_that_both_have_changed_is_the_kits_and_is_named() {
-    let new = BASE.replace("'1'", "'3'");
-    let (text, conflicts) = merged(&BASE.replace("'1'", "'2'"), Some(BASE), &new);
-    assert_eq!((text, conflicts), (new, vec!["deps.one".into()]));
+fn a_value_that_the_owner_has_changed_is_never_lost() {
+    let text = |version, level, serde| {
+        format!(
+            "[workspace.package]\nversion = '{version}'\n[workspace.dependencies]\n\
+             labrt = {{ version = '{version}', path = 'kit/labrt' }}\nserde = '{serde}'\n\
+             [profile.dev]\nopt-level = {level}\n"
+        )
+    };
+    let (base, own) = (text(1, 0, 1), text(1, 3, 7));
+    for (base, new) in [(Some(&*base), text(2, 1, 2)), (None, text(2, 0, 2))] {
+        let (merged, conflicts) = merged(&own, base, &new);
+        let with_comment = "# before the upgrade: serde = '7'\nserde";
+        assert_eq!(merged, text(2, 3, 2).replace("serde", with_comment));
+        let named = Vec::from_iter(conflicts.iter().map(|it| (it.key.as_str(), it.is_kept)));
+        let expected = [("workspace.dependencies.serde", false), ("profile.dev.opt-level", true)];
+        assert_eq!(named, expected);
+    }
 }
 
 /// Returns a text in which `bits` chooses the statements.

@@ -120,3 +120,21 @@ fn an_editors_settings_are_upgraded_only_if_they_are_not_the_owners() {
         }
     }
 }
+
+#[test]
+fn changed_settings_stay_without_git() {
+    let bench = Bench::new();
+    let files = [("clippy.toml", "max-struct-bools"), ("rustfmt.toml", "max_width")];
+    for (path, key) in files {
+        bench.tree.write(path, &format!("{key} = 1\n"));
+        bench.handout.write(path, &format!("{key} = 1\nnewer = true\n"));
+    }
+    bench.tree.record(|_| {});
+    for (path, _) in files {
+        bench.tree.replace(path, "= 1", "= 2");
+    }
+    bench.upgrade(&["kept       rustfmt.toml: your max_width stays"]);
+    for (path, key) in files {
+        assert_eq!(bench.tree.text(path), format!("{key} = 2\nnewer = true\n"));
+    }
+}

@@ -92,7 +92,7 @@ fn without_git_the_owners_profile_stays_and_the_kits_former_member_goes() {
     bench.tree.write("kit/gone/Cargo.toml", "[package]\nname = 'gone'\n");
     bench.tree.record(|_| {});
     bench.tree.append(MANIFEST, "rsm.opt-level = 3\n");
-    bench.upgrade(&["Cargo.toml: kept the entries that you added"]);
+    bench.upgrade(&["Cargo.toml: now contains your changes"]);
     let manifest = bench.tree.text(MANIFEST);
     assert!(manifest.contains("rsm.opt-level") && !manifest.contains("gone"), "{manifest}");
 }
