@@ -48,8 +48,13 @@ fn the_dev_container_and_gradescope_have_the_rust_of_the_workflows() {
 }
 
 #[test]
-fn the_dev_container_sees_only_the_workspace() {
-    assert!(!read_json(".devcontainer.json").to_string().contains("type=bind"));
+fn the_dev_container_has_an_ordinary_user_who_sees_only_the_workspace() {
+    let container = read_json(".devcontainer.json");
+    assert!(!container.to_string().contains("type=bind"));
+    let user = &container["features"]["ghcr.io/devcontainers/features/common-utils:2"]["username"];
+    assert!(user.is_string() && *user != "root" && container["remoteUser"] == *user);
+    let settings = &container["customizations"]["vscode"]["settings"];
+    assert_eq!(settings["rust-analyzer.server.path"], "/usr/local/cargo/bin/rust-analyzer");
 }
 
 #[test]
