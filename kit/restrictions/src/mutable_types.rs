@@ -109,13 +109,17 @@ fn definition(tokens: &[TokenTree], is_import: bool) -> Option<(String, Vec<Toke
 }
 
 /// Returns the names that a value of a type contains. A function contains neither its parameters
-/// nor its result, so the search goes on only after the next comma outside `<` and `>`.
+/// nor its result, so the search goes on only at its end: a comma, a `>` or a body in braces.
 fn names_in(type_tokens: &[TokenTree]) -> Vec<String> {
     let mut names = Vec::new();
     let mut open = vec![type_tokens.to_vec()];
     while let Some(tokens) = open.pop() {
         let mut depth_in_function: Option<usize> = None;
+        let mut follows_minus = false;
         for token in tokens {
+            if matches!(&token, TokenTree::Group(it) if it.delimiter() == Delimiter::Brace) {
+                depth_in_function = None;
+            }
             match (&token, depth_in_function) {
                 (_, None) if is_word(&token, &["fn", "Fn"]) => depth_in_function = Some(0),
                 (TokenTree::Ident(name), None) => names.push(name.to_string()),
@@ -123,11 +127,12 @@ fn names_in(type_tokens: &[TokenTree]) -> Vec<String> {
                 (TokenTree::Punct(sign), Some(depth)) => match sign.as_char() {
                     ',' if depth == 0 => depth_in_function = None,
                     '<' => depth_in_function = Some(depth + 1),
-                    '>' => depth_in_function = Some(depth.saturating_sub(1)),
+                    '>' if !follows_minus => depth_in_function = depth.checked_sub(1),
                     _ => {}
                 },
                 _ => {}
             }
+            follows_minus = matches!(&token, TokenTree::Punct(sign) if sign.as_char() == '-');
         }
     }
     names

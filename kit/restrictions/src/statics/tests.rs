@@ -18,6 +18,8 @@ fn a_static_that_can_change_is_found_with_its_line() {
         "static A: Ids = Ids::new(); struct Ids { next: Next } type Next = (u8, AtomicU64);",
         "enum Slot { Empty, Full(Mutex<u8>) } static A: Slot = B;",
         "use a::{b, Mutex as Lock}; static A: (fn() -> Vec<u8>, Lock<u8>) = B;",
+        "struct Hook<F: Fn() -> u8>(AtomicU64, F); static A: Hook<fn() -> u8> = B;",
+        "struct Hook<F> where F: Fn() { n: AtomicU64, f: F } static A: Hook<fn()> = B;",
         "static A: LazyLock<u64> = LazyLock::new(rand::random);",
         "thread_local! { static A: Cell<u32> = B }",
         "m!(.static A: u32 = 0);",
