@@ -26,7 +26,7 @@ impl FolderLock {
         FolderLock::with_access(folder, Access::Exclusive)
     }
 
-    pub fn with_access(folder: &Path, access: Access) -> Result<FolderLock, String> {
+    pub(crate) fn with_access(folder: &Path, access: Access) -> Result<FolderLock, String> {
         fs::create_dir_all(folder).map_err(about(folder))?;
         let path = folder.canonicalize().map_err(about(folder))?.join(LOCK_FILE);
         let held = || HELD.lock().unwrap_or_else(PoisonError::into_inner);

@@ -85,7 +85,7 @@ pub struct Arguments {
 
 impl Arguments {
     /// Without `PARTS`, the same word names a file.
-    pub fn named_policy(&self) -> Option<Kind> {
+    pub(crate) fn named_policy(&self) -> Option<Kind> {
         Kind::named(self.rules.as_deref()?).filter(|_| !self.parts.is_empty())
     }
 
@@ -232,14 +232,14 @@ fn select(assigned: &mut Assigned, arguments: &Arguments, saved: &[Grade]) -> Re
     if assigned.works.is_empty() && saved.is_empty() {
         return Err(String::from("no submission given, and OUT has no grades: set DIRS"));
     }
-    let Some(student) = &arguments.student else { return refuse_nameless(&assigned.works) };
+    let Some(student) = &arguments.student else { return refuse_nameless(&assigned.works, saved) };
     let rows = assigned.all_rows(saved);
     let name = &RowFinder::new(&rows).find(student)?.name;
     assigned.works.retain(|work| work.rows.iter().any(|row| row.name == *name));
     if assigned.works.is_empty() {
         return Err(format!("DIRS has no upload of {name}"));
     }
-    refuse_nameless(&assigned.works)
+    refuse_nameless(&assigned.works, saved)
 }
 
 fn print_notice(notice: impl AsRef<str>) {

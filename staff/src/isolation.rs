@@ -56,13 +56,14 @@ pub enum Confinement {
 
 impl Confinement {
     /// Tries what the staff ask for. No confined program may enter the folder of the grades.
-    pub fn find(sandbox: &Sandbox, grades: &Path) -> Result<Confinement, String> {
+    pub(crate) fn find(sandbox: &Sandbox, grades: &Path) -> Result<Confinement, String> {
         if let Sandbox::User(name) = sandbox {
             let found = Confinement::of_user(name, grades);
             return found.map_err(|why| format!("students' code cannot run as {name}: {why}"));
         }
         // A sandbox in which the compiler cannot start would fail every submission.
         let Err(why) = Confinement::Bubblewrap.start_compiler() else {
+            refuse_if_visible(grades)?;
             return Ok(Confinement::Bubblewrap);
         };
         if *sandbox == Sandbox::Required {
@@ -106,6 +107,18 @@ impl Confinement {
     }
 }
 
+/// The sandbox shows the system's folders, with the rights of whoever grades.
+fn refuse_if_visible(secret: &Path) -> Result<(), String> {
+    let folder = secret.canonicalize().unwrap_or_else(|_| secret.to_owned());
+    match SYSTEM_FOLDERS.iter().find(|system| folder.starts_with(system)) {
+        None => Ok(()),
+        Some(system) => Err(format!(
+            "the sandbox shows {system} to students' code, so move {} out of it",
+            folder.display()
+        )),
+    }
+}
+
 fn answer(command: &mut Command) -> Result<String, String> {
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).trim().to_owned();
     match command.stdin(Stdio::null()).output() {
@@ -134,13 +147,13 @@ impl Isolation {
     }
 
     /// Lets the unprivileged user, if there is one, write to all that is now in the folders.
-    pub fn hand_over(&self) -> Result<(), String> {
+    pub(crate) fn hand_over(&self) -> Result<(), String> {
         let Confinement::User { user, group } = self.confinement else { return Ok(()) };
         self.writable_folders.iter().try_for_each(|folder| change_owner(folder, user, group))
     }
 
     /// Gives a folder back to the owner of its parent.
-    pub fn take_back(&self, folder: &Path) -> Result<(), String> {
+    pub(crate) fn take_back(&self, folder: &Path) -> Result<(), String> {
         let Confinement::User { .. } = self.confinement else { return Ok(()) };
         let parent = folder.join("..").metadata().map_err(about(folder))?;
         change_owner(folder, parent.uid(), parent.gid())
@@ -165,7 +178,10 @@ impl Isolation {
         command.args(["--proc", "/proc", "--dev", "/dev", "--tmpfs", "/tmp"]);
         let of_cargo = CARGO_HOME_ENTRIES.iter().map(|name| cargo_home().join(name));
         let of_rust = of_cargo.chain([rustup_home()]).chain(self.toolchain.iter().cloned());
-        for path in SYSTEM_FOLDERS.iter().map(PathBuf::from).chain(of_rust) {
+        command.args(SYSTEM_FOLDERS.iter().flat_map(|path| ["--ro-bind-try", path, path]));
+        // The clone has the solutions, and may lie in one of these folders.
+        command.arg("--tmpfs").arg(course::root());
+        for path in of_rust {
             command.arg("--ro-bind-try").arg(&path).arg(&path);
         }
         for path in &self.writable_folders {
@@ -212,4 +228,10 @@ fn the_sandbox_shows_a_compiler_from_anywhere_but_not_the_folder_around_it() {
     let words: Vec<_> = command.get_args().map(OsStr::to_string_lossy).collect();
     let shown = words.windows(2).filter(|it| it[0] == "--ro-bind-try" && it[1].starts_with("/ada"));
     assert_eq!(shown.map(|it| &*it[1]).collect::<Vec<_>>(), ["/ada/conda/bin", "/ada/conda/lib"]);
+}
+
+#[test]
+fn the_grades_must_lie_outside_the_folders_that_the_sandbox_shows() {
+    assert!(refuse_if_visible("/usr/bin".as_ref()).unwrap_err().contains("shows /usr"));
+    assert_eq!(refuse_if_visible(tempfile::tempdir().unwrap().path()), Ok(()));
 }

@@ -81,7 +81,7 @@ impl WorkTree {
     }
 
     /// Lets isolated programs write to what has been put into the tree and its build.
-    pub fn hand_over(&self) -> Result<(), String> {
+    pub(crate) fn hand_over(&self) -> Result<(), String> {
         self.isolation.as_ref().map_or(Ok(()), Isolation::hand_over)
     }
 
@@ -118,7 +118,7 @@ impl WorkTree {
         copy_with_times(&self.kept_build, &self.build).map_err(about(&self.build))
     }
 
-    pub fn remove_builds(&self) -> Result<(), String> {
+    pub(crate) fn remove_builds(&self) -> Result<(), String> {
         remove(&self.build).and_then(|()| remove(&self.kept_build))
     }
 
@@ -140,7 +140,7 @@ impl WorkTree {
     }
 
     /// Copies the adopted build, so that other commands can use the tree that it came from.
-    pub fn copy_kept_build(&mut self) -> Result<(), String> {
+    pub(crate) fn copy_kept_build(&mut self) -> Result<(), String> {
         let own = self.tree.with_file_name(KEPT_BUILD);
         copy_with_times(&self.kept_build, &own).map_err(about(&own))?;
         self.kept_build = own;

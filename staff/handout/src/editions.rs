@@ -9,7 +9,7 @@ use std::path::Path;
 use std::sync::LazyLock;
 
 /// The folder of an edition with sources that its students get instead of a task.
-pub const PROVIDED: &str = "provided";
+pub(crate) const PROVIDED: &str = "provided";
 
 /// The files of MapReduce. A course's own tables may all be older, and then none of them lists it.
 const MAPREDUCE: [&str; 4] =

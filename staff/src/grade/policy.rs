@@ -8,7 +8,6 @@ use super::{Arguments, print_notice};
 use course::{Course, Part};
 use flate2::Crc;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 use std::path::Path;
 
 /// How a part was graded.
@@ -139,13 +138,12 @@ fn saved_parts<'g>(grade: &'g Grade, course: &'g Course) -> impl Iterator<Item =
     })
 }
 
-/// Returns the policy for a command that names none. In a folder of 2027.1 or earlier, such a
-/// command has always run each test once.
+/// Returns the policy for a command that names none.
 fn continued(saved: &[&Saved]) -> Result<Kind, String> {
     if saved.is_empty() || saved.iter().any(|it| it.kind == Kind::Recommended) {
         return Ok(Kind::Recommended);
     }
-    if saved.iter().all(|it| it.kind == Kind::File && it.grade.policy.is_some()) {
+    if saved.iter().all(|it| it.kind == Kind::File) {
         return Err(String::from(
             "the saved grades come from a file of rules: set RULES to a file, or to recommended",
         ));
@@ -162,10 +160,10 @@ fn refuse_extras(parts: &[&Part]) -> Result<(), String> {
 
 /// A change of the policy may have been interrupted, or folders may have been copied together.
 fn refuse_mixture(saved: &[&Saved]) -> Result<(), String> {
-    let mut first = BTreeMap::new();
-    for one in saved.iter().filter(|it| it.grade.policy.is_some()) {
-        let other = first.entry(&one.grade.part).or_insert(one);
-        if other.grade.policy != one.grade.policy {
+    for one in saved {
+        let of_part = saved.iter().filter(|other| other.grade.part == one.grade.part);
+        let recorded = of_part.filter_map(|other| Some((other, other.grade.policy?))).next();
+        if let Some((other, _)) = recorded.filter(|(_, policy)| !one.fits(*policy)) {
             return Err(format!(
                 "{} and {} were graded in {} with different seeds or policies: repeat this command \
                  with the whole class in DIRS",

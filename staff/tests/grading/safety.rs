@@ -90,3 +90,11 @@ fn a_row_is_never_named_after_a_crate_or_a_class() {
     }
     assert_eq!(office.column("name"), ["ann", "ben", "cy", "dan-2a", "fay"]);
 }
+
+#[test]
+fn a_second_folder_named_as_in_gradescope_does_not_replace_the_first() {
+    let office = Office::with(&[("ann/submission", ""), ("bob/submission", "re_election_2a=fail")]);
+    office.grade("--part=2A ann/submission", 0);
+    assert!(office.grade("--part=2A bob/submission", 64).contains("not the name of a student"));
+    assert_eq!(office.column("points"), ["100"]);
+}

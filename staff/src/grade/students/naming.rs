@@ -1,8 +1,10 @@
 //! Keeps a grade from being stored under a name that is not a student's.
 
 use crate::grade::names::{lowercase, words};
+use crate::grade::results::sheet::Grade;
 use crate::grade::students::roster::Roster;
 use crate::grade::students::rows::{Row, Work};
+use crate::grade::uploads::class::GRADESCOPE_FOLDER;
 use crate::grade::uploads::files::name_without_archive_ending;
 use crate::grade::uploads::upload_names::{ExportedName, names_nobody};
 
@@ -43,10 +45,13 @@ impl KnownNames<'_> {
     }
 }
 
-/// The next upload with such a name would replace this student's grade.
-pub fn refuse_nameless(works: &[Work]) -> Result<(), String> {
+/// The next upload with such a name would replace this student's grade. Gradescope gives every
+/// upload the same name, but its script removes the row first.
+pub fn refuse_nameless(works: &[Work], saved: &[Grade]) -> Result<(), String> {
+    let is_taken = |name: &str| name == GRADESCOPE_FOLDER && saved.iter().any(|it| it.name == name);
+    let is_nameless = |name: &str| names_nobody(name) || is_taken(name);
     let mut rows = works.iter().flat_map(|work| &work.rows);
-    match rows.find(|row| row.student.is_none() && names_nobody(&row.name)) {
+    match rows.find(|row| row.student.is_none() && is_nameless(&row.name)) {
         None => Ok(()),
         Some(Row { name, .. }) => Err(format!(
             "nothing was graded, because {name:?} is not the name of a student. Name the student's \

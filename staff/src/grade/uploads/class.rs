@@ -92,7 +92,7 @@ impl Class {
 }
 
 /// Gradescope's name for the folder of one student's upload.
-const GRADESCOPE_FOLDER: &str = "submission";
+pub const GRADESCOPE_FOLDER: &str = "submission";
 
 /// Says whether a folder with a single entry is an export. It gets the names of both.
 pub type IsExportOfOne<'i> = &'i dyn Fn(&str, &str) -> Result<bool, String>;
