@@ -65,7 +65,7 @@ fn each_save_of_a_source_is_noticed() {
     use std::time::Duration;
     let tree = tempfile::tempdir().unwrap();
     let tree = tree.path();
-    assert_eq!(save_times(&tree), []);
+    assert_eq!(save_times(tree), []);
     let save = |path: &str, second: u64| {
         let path = tree.join(path);
         fs::create_dir_all(path.parent().expect("a file's path")).expect("writable");
@@ -81,7 +81,7 @@ fn each_save_of_a_source_is_noticed() {
     save("raft/src/#lib.rs", 9);
     save("raft/src/notes.txt", 9);
     save("target/raft/src/lib.rs", 9);
-    assert_eq!(save_times(&tree), [first, last.clone()]);
+    assert_eq!(save_times(tree), [first, last.clone()]);
     let restored = save("raft/src/lib.rs", 4);
-    assert_eq!(save_times(&tree), [restored, last]);
+    assert_eq!(save_times(tree), [restored, last]);
 }

@@ -113,7 +113,7 @@ mod tests {
         write(PERSISTER, &old_persister());
         write("raft/src/persister.rs.~1~", "an editor's copy");
         for report in ["the old file is raft/src/persister.rs.~2~", "needs no upgrade"] {
-            assert!(upgrade(&tree).expect("writable").contains(report));
+            assert!(upgrade(tree).expect("writable").contains(report));
             for (path, text) in [
                 (MANIFEST, "[dependencies]\nlabdisk.workspace = true\nlog = \"0.4\"\n"),
                 (PERSISTER, "pub use labdisk::{Persister, RaftState};\n"),
@@ -121,7 +121,7 @@ mod tests {
                 ("raft/src/persister.rs.~1~", "an editor's copy"),
                 ("raft/src/persister.rs.~2~", &old_persister()),
             ] {
-                assert_eq!(read(&tree, path).expect("readable"), text, "{path}");
+                assert_eq!(read(tree, path).expect("readable"), text, "{path}");
             }
         }
     }

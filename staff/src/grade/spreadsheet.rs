@@ -35,7 +35,7 @@ impl Table {
         if encoding.output_encoding() != UTF_8 {
             let mut cells = table.rows.iter().flatten().chain(&table.headings);
             let example = cells.find(|cell| !cell.is_ascii()).map_or("", String::as_str);
-            print_notice(&format!(
+            print_notice(format!(
                 "{} is not Unicode, so it was read as {}. If \"{example}\" is spelled wrongly, \
                  save the file as \"CSV UTF-8\", and repeat this command",
                 file.display(),

@@ -52,8 +52,8 @@ fn the_first_hint_after_a_failure_is_about_that_failure() {
     let run = Run { verdict: RunVerdict::Fail, cause: Some(cause), ..Run::default() };
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
-    Progress::set(&folder, &test.name, Last::failed(&run, String::new()));
-    let first = hint(&course, &SelectedTest { part, test }, 1, &Progress::read(&folder), English);
+    Progress::set(folder, &test.name, Last::failed(&run, String::new()));
+    let first = hint(&course, &SelectedTest { part, test }, 1, &Progress::read(folder), English);
     let first = first.expect("the guide has a page");
     assert!(first.contains("failed   S0 committed entry 4\n"), "{first}");
     assert_eq!(first.matches("symptom ").count(), 1, "{first}");

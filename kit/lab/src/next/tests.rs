@@ -39,8 +39,8 @@ fn note(
 fn progress(course: &Course, failing: Option<&str>) -> Progress {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
-    note(course, &folder, (Mode::Sim, 100), None);
-    note(course, &folder, (Mode::Os, 1), failing)
+    note(course, folder, (Mode::Sim, 100), None);
+    note(course, folder, (Mode::Os, 1), failing)
 }
 
 #[test]
@@ -48,7 +48,7 @@ fn a_part_is_done_only_after_many_seeds_and_real_threads() {
     let course = sample::course();
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
-    let after = |run, failing| overview(&course, &note(&course, &folder, run, failing), &[]);
+    let after = |run, failing| overview(&course, &note(&course, folder, run, failing), &[]);
     assert!(after((Mode::Sim, 1), None).contains("[ ] finished\n"));
     assert!(after((Mode::Sim, 100), None).contains("[ ] finished\n"));
     assert!(after((Mode::Os, 1), None).contains("everything is done"));
@@ -89,18 +89,18 @@ fn a_later_failure_of_a_finished_part_is_named() {
     let course = Course::load();
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
-    let shown = || overview(&course, &Progress::read(&folder), &[]);
+    let shown = || overview(&course, &Progress::read(folder), &[]);
     assert!(!shown().contains("also  fix"), "{}", shown());
     course
         .first_part()
         .tests
         .iter()
-        .for_each(|test| Progress::set(&folder, &test.name, Last::Passed));
+        .for_each(|test| Progress::set(folder, &test.name, Last::Passed));
     assert!(shown().contains("\nnext  2B"), "{}", shown());
     let failed = Last::failed(&sample::run(RunVerdict::Fail, 1, 1), String::from("make replay"));
-    Progress::set(&folder, "hunt_2a", failed);
+    Progress::set(folder, "hunt_2a", failed);
     assert!(shown().contains("\nalso  fix hunt_2a (lost entry 7)\n"), "{}", shown());
-    Progress::set(&folder, "hunt_2a", Last::Passed);
+    Progress::set(folder, "hunt_2a", Last::Passed);
     assert!(!shown().contains("also  fix"), "{}", shown());
 }
 
@@ -110,11 +110,11 @@ fn the_result_of_finish_decides_and_gets_old() {
     let part = course.first_part();
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
-    part.tests.iter().for_each(|test| Progress::set(&folder, &test.name, Last::Passed));
+    part.tests.iter().for_each(|test| Progress::set(folder, &test.name, Last::Passed));
     let after = |code: &str, why_not: Option<&str>| {
         let finish = Finish::new(code.into(), why_not.map(String::from));
-        Progress::set_finish(&folder, part, finish);
-        overview(&course, &Progress::read(&folder), &[])
+        Progress::set_finish(folder, part, finish);
+        overview(&course, &Progress::read(folder), &[])
     };
     let code = code_of(part);
     let failed = after(&code, Some("the hunt failed"));
@@ -124,7 +124,7 @@ fn the_result_of_finish_decides_and_gets_old() {
     let old = after("other code", None);
     assert!(old.contains("done  2A (on older code)\n") && old.contains("\nnext  2B"), "{old}");
     let second = course.parts_named("2B")[0];
-    Progress::set_finish(&folder, second, Finish::new(code_of(second), None));
+    Progress::set_finish(folder, second, Finish::new(code_of(second), None));
     assert!(after("other code", None).starts_with("done  2A, 2B\n"));
 }
 
@@ -155,19 +155,19 @@ fn a_part_on_request_is_current_from_its_choice_to_its_finish_or_another_choice(
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
     let part = |name| course.parts_named(name)[0];
-    let current = || first_not_done(&course, &Progress::read(&folder), &[]).name.as_str();
+    let current = || first_not_done(&course, &Progress::read(folder), &[]).name.as_str();
     assert_eq!(current(), "2A");
     for name in ["1A", "3A", "1A"] {
-        Progress::set_part(&folder, part(name), true);
+        Progress::set_part(folder, part(name), true);
         assert_eq!(current(), name);
     }
     for (why_not_done, expected) in [(Some("failed"), "1A"), (None, "3A"), (Some("failed"), "3A")] {
         let finish = Finish::new(String::new(), why_not_done.map(String::from));
-        Progress::set_finish(&folder, part("1A"), finish);
+        Progress::set_finish(folder, part("1A"), finish);
         assert_eq!(current(), expected);
     }
     for usual in crate::select::usual_parts(&course) {
-        Progress::set_finish(&folder, usual, Finish::new(String::new(), None));
+        Progress::set_finish(folder, usual, Finish::new(String::new(), None));
     }
-    assert!(overview(&course, &Progress::read(&folder), &[]).contains("everything is done"));
+    assert!(overview(&course, &Progress::read(folder), &[]).contains("everything is done"));
 }

@@ -117,15 +117,15 @@ mod tests {
     fn the_students_files_replace_and_add_to_the_given_applications() {
         let tree = tempfile::tempdir().unwrap();
         let tree = tree.path();
-        assert_eq!(source_of("wc", &tree), Ok(None));
+        assert_eq!(source_of("wc", tree), Ok(None));
         let folder = tree.join(OWN_APPS);
         fs::create_dir_all(&folder).expect("writable");
         for name in ["wc.rs", "my-grep.rs", ".#wc.rs", "notes.txt"] {
             fs::write(folder.join(name), "").expect("writable");
         }
-        assert_eq!(source_of("wc", &tree), Ok(Some(folder.join("wc.rs"))));
-        assert_eq!(source_of("index", &tree), Ok(None));
-        let unknown = source_of("notes", &tree).expect_err("only Rust counts");
+        assert_eq!(source_of("wc", tree), Ok(Some(folder.join("wc.rs"))));
+        assert_eq!(source_of("index", tree), Ok(None));
+        let unknown = source_of("notes", tree).expect_err("only Rust counts");
         assert!(unknown.contains("one of index, my-grep, wc;"), "{unknown}");
     }
 

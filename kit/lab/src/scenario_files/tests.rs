@@ -15,7 +15,7 @@ fn load(files: &[(&str, &str)]) -> (Course, Vec<InvalidFile>) {
     }
     std::os::unix::fs::symlink(".", tree.join(FOLDER).join("circle")).expect("writable");
     let mut course = Course::load();
-    let invalid = add_to(&mut course, &tree);
+    let invalid = add_to(&mut course, tree);
     (course, invalid)
 }
 

@@ -69,7 +69,7 @@ fn sources_count_and_what_is_built_does_not() {
         fs::create_dir_all(path.parent().expect("a file's path")).expect("writable");
         fs::write(path, text).expect("writable");
     };
-    let hash = || hash(&tree).expect("the tree is readable");
+    let hash = || hash(tree).expect("the tree is readable");
     write("Cargo.toml", "");
     write("raft/src/lib.rs", "one");
     let before = hash();

@@ -52,11 +52,11 @@ fn a_step_is_not_done_until_its_graded_test_has_passed() {
     let (steps, _) = steps_with(&[task(&["Raft::wake"], "wake them")]);
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
-    let second = || judge(&steps, Some(&Progress::read(&folder)), |_| vec![None]).remove(1);
+    let second = || judge(&steps, Some(&Progress::read(folder)), |_| vec![None]).remove(1);
     let fail_with = |message: &str| {
         let cause = Some(Cause::of_panic(Some("raft/src/raft.rs:7"), message));
         let run = Run { verdict: RunVerdict::Fail, cause, ..Run::default() };
-        Progress::set(&folder, "re_election_2a", Last::failed(&run, String::new()));
+        Progress::set(folder, "re_election_2a", Last::failed(&run, String::new()));
     };
     let needed = Verdict::NeedsGraded("re_election_2a".into());
     assert_eq!(second(), needed, "it has not run");
@@ -64,7 +64,7 @@ fn a_step_is_not_done_until_its_graded_test_has_passed() {
     assert_eq!(second(), needed);
     fail_with("not yet implemented: 2A: wake them");
     assert_eq!(second(), Verdict::WaitsFor(3), "the learner must get to that step");
-    Progress::set(&folder, "re_election_2a", Last::Passed);
+    Progress::set(folder, "re_election_2a", Last::Passed);
     assert_eq!(second(), Verdict::Passes(2));
 }
 

@@ -68,7 +68,7 @@ impl Saves {
 fn saves_of_the_same_poll_stay_open_until_each_has_its_result() {
     let tree = tempfile::tempdir().unwrap();
     let tree = tree.path();
-    let mut saves = Saves::new(&tree);
+    let mut saves = Saves::new(tree);
     saves.close(&Save::Code);
     assert!(!saves.poll() && saves.next_open().is_none());
     for path in ["raft/src/lib.rs", "scenarios/a.txt", "scenarios/b.txt"] {
