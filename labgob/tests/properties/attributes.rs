@@ -24,13 +24,16 @@ fn meaning<T: Debug>(values: &[T]) -> Meaning {
     values.iter().map(parts).collect()
 }
 
+/// Two numbers from which a version makes a value.
+type Numbers = (u8, u8);
+
 /// A version of a type.
 struct Version {
     name: &'static str,
     /// Whether the type can read all its own values.
     is_usable: bool,
     /// Encodes a list with a value for each pair of numbers.
-    write: fn(&[(u8, u8)]) -> (Vec<u8>, Meaning),
+    write: fn(&[Numbers]) -> (Vec<u8>, Meaning),
     read: fn(&[u8]) -> Option<Meaning>,
 }
 
@@ -118,7 +121,7 @@ fn structs() -> impl AsRef<[Version]> {
     }
 }
 
-fn check(versions: &[Version], numbers: &[(u8, u8)]) -> Result<(), TestCaseError> {
+fn check(versions: &[Version], numbers: &[Numbers]) -> Result<(), TestCaseError> {
     for writer in versions {
         let (bytes, meant) = (writer.write)(numbers);
         for reader in versions {
