@@ -121,12 +121,15 @@ fn is_of_other_format(line: &str) -> bool {
         || (line.starts_with(['{', '#']) && line.contains(":process ") && line.contains(":type "))
 }
 
-/// Whether the text begins with a process, followed by a keyword or by nothing.
+/// Whether the text begins with a process, followed by a keyword or by nothing. Any word is a
+/// process if it calls or returns.
 #[inline]
 fn is_event(text: &str) -> bool {
     let mut words = text.split_whitespace();
+    let (first, second) = (words.next(), words.next());
     let is_process = |word: &str| word.parse::<u64>().is_ok() || word.starts_with(':');
-    words.next().is_some_and(is_process) && words.next().is_none_or(|word| word.starts_with(':'))
+    matches!(second, Some(":invoke" | ":ok"))
+        || first.is_some_and(is_process) && second.is_none_or(|word| word.starts_with(':'))
 }
 
 /// Parses an event. Also returns the rest of its line, after the value.

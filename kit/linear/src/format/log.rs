@@ -62,7 +62,7 @@ impl<'a> HistoryBuilder<'a> {
         let Ok(process) = entry.process.parse::<u64>() else {
             let name = entry.process.trim_start_matches(':');
             // Without this, a client with another kind of name would go unchecked.
-            if name != "nemesis" && entry.is_answer_to_client() {
+            if name != "nemesis" && entry.outcome.trim_start_matches(':') == "ok" {
                 let problem = format!("the process {name} is a client, so it must be a number");
                 return Err(Malformed::at(entry.line, problem));
             }
@@ -155,12 +155,6 @@ impl<'a> HistoryBuilder<'a> {
 }
 
 impl LogEvent<'_> {
-    #[inline]
-    fn is_answer_to_client(&self) -> bool {
-        self.outcome.trim_start_matches(':') == "ok"
-            && ["read", "write", "cas", "get", "put", "append"].contains(&&*self.verb)
-    }
-
     /// Parses the operation in this line.
     #[inline]
     fn parse_call(
