@@ -1,9 +1,9 @@
 //! Merges manifests and settings by their keys, and their lists as sets. Lines would conflict
 //! wherever both sides add a member or a dependency at the same place.
 
-use crate::files::has_extension;
 use crate::manifest::{Entry, Manifest, Name, Section};
 use crate::old_tree::parse;
+use serde_json::{Value, json};
 use std::path::Path;
 
 #[cfg(test)]
@@ -33,15 +33,31 @@ struct Versions<'v, T> {
     new: Option<&'v T>,
 }
 
-/// The table of the course is no setting, because the tests depend on all of it.
 pub fn is_merged_by_keys(path: &Path) -> bool {
-    path.ends_with("Cargo.toml") || has_extension(path, "toml") && !path.starts_with("tests")
+    let settings = [crate::Vendor::CONFIGURATION, "clippy.toml", "rustfmt.toml"];
+    path.ends_with("Cargo.toml") || settings.iter().any(|name| path == Path::new(name))
 }
 
-/// Whether the kit's code may not compile with another value in this section of a manifest.
-fn is_needed_by_kit(section: &str) -> bool {
-    ["workspace", "workspace.package", "package", "features", "lib"].contains(&section)
-        || section.contains("dependencies")
+/// Whether the kit's code still compiles if the owner's entry takes the place of the newer one.
+fn is_enough_for_kit(section: &str, own: Option<&Entry>, new: &Entry) -> bool {
+    match section {
+        "workspace.package" | "package" => !["version", "edition"].contains(&new.name.0.as_str()),
+        "workspace" | "features" | "lib" => false,
+        _ if section.contains("dependencies") => own.is_some_and(|own| provides(own, new)),
+        _ => true,
+    }
+}
+
+/// Whether a dependency has the source of another one, and all its features.
+fn provides(own: &Entry, new: &Entry) -> bool {
+    let [own, new] = [own, new].map(|entry| match &entry.value {
+        Value::String(version) => json!({ "version": version }),
+        table => table.clone(),
+    });
+    let has_feature = |it| own["features"].as_array().is_some_and(|all| all.contains(it));
+    ["version", "path", "package"].iter().all(|key| own[key] == new[key])
+        && (own["default-features"] != false || new["default-features"] == false)
+        && new["features"].as_array().into_iter().flatten().all(has_feature)
 }
 
 /// Without a base, whatever only the owner's text has counts as the owner's addition, and every
@@ -67,12 +83,17 @@ pub fn without_additions(own: &[u8], new: &[u8]) -> Option<Vec<u8>> {
     Some(shared.to_string().into_bytes())
 }
 
-/// Leaves out the values that the owner may have changed. Only the kit changes its version and the
-/// entries of its own crates.
+/// Leaves out the values that the owner may have changed. Only the kit changes its version,
+/// which the entries of its own crates repeat.
 fn guessed_base(own: &Manifest, new: &Manifest) -> Manifest {
     shared_entries(own, new, |section, own, new| {
         let is_version = section == "workspace.package" && own.name.0 == "version";
-        is_version || new.value.get("path").is_some() || own.value == new.value
+        let mut updated = own.value.clone();
+        if let Some(version) = updated.get_mut("version").filter(|_| new.value["path"].is_string())
+        {
+            *version = new.value["version"].clone();
+        }
+        is_version || updated == new.value
     })
 }
 
@@ -119,7 +140,7 @@ fn merge_section(versions: Versions<Section>, conflicts: &mut Vec<Conflict>) -> 
         let entry = merge_entry(Versions { own, base, new }).unwrap_or_else(|BothChanged| {
             let text = |entry: Option<&Entry>| Some(entry?.statement.trim().to_owned());
             let key = format!("{}.{}", section.name.0, name.0).trim_start_matches('.').to_owned();
-            let is_kept = new.is_none() || !is_needed_by_kit(&section.name.0);
+            let is_kept = new.is_none_or(|new| is_enough_for_kit(&section.name.0, own, new));
             conflicts.push(Conflict { key, own: text(own), new: text(new), is_kept });
             let mut entry = if is_kept { own } else { new }?.clone();
             let replaced = own.filter(|_| !is_kept).into_iter().flat_map(|it| it.statement.lines());

@@ -1,7 +1,6 @@
 //! Both sides keep their changes, however they lie in the text.
 
 use super::*;
-use serde_json::{Value, json};
 
 const BASE: &str = "[workspace]\nmembers = [\n    'a',\n    'c',\n]\n\n[deps]\none = '1'\n";
 
@@ -57,6 +56,22 @@ fn a_value_that_the_owner_has_changed_is_never_lost() {
         let named = Vec::from_iter(conflicts.iter().map(|it| (it.key.as_str(), it.is_kept)));
         let expected = [("workspace.dependencies.serde", false), ("profile.dev.opt-level", true)];
         assert_eq!(named, expected);
+    }
+}
+
+#[test]
+fn without_a_base_a_dependency_stays_if_it_has_all_that_the_kit_needs() {
+    for (own, new, is_kept) in [
+        ("{ version = '1', features = ['kv'] }", "'1'", true),
+        ("{ path = 'a', features = ['x', 'y'] }", "{ path = 'a', features = ['x'] }", true),
+        ("{ version = '1', features = ['kv'] }", "{ version = '1', features = ['std'] }", false),
+        ("{ version = '1', default-features = false }", "'1'", false),
+        ("{ path = 'mine' }", "{ path = 'a' }", false),
+    ] {
+        let text = |value| format!("[workspace.dependencies]\na = {value}\n");
+        let (merged, conflicts) = merged(&text(own), None, &text(new));
+        assert_eq!(value(&merged), value(&text(if is_kept { own } else { new })));
+        assert!(merged.contains(own) && conflicts.len() == 1, "{merged}");
     }
 }
 
