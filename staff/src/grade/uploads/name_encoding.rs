@@ -34,9 +34,11 @@ pub fn decode_or_escape(name: &[u8]) -> String {
 /// notice if there are any, because the encoding is a guess.
 pub fn decode_class(names: &mut [String]) -> Option<String> {
     let at = names.iter().position(|name| is_escaped(name))?;
-    let escaped = names.iter().filter(|name| is_escaped(name));
-    let encoding = guess_encoding(&Vec::from_iter(escaped.map(|it| unescaped(it))).join(&b'\n'));
-    let decode = |name: &String| match is_escaped(name) {
+    let escaped = Vec::from_iter(names.iter().filter(|it| is_escaped(it)).map(|it| unescaped(it)));
+    let encoding = guess_encoding(&escaped.join(&b'\n'));
+    // If most names have a local encoding, the others are valid UTF-8 only by chance.
+    let is_local = 2 * escaped.len() > names.iter().filter(|it| !unescaped(it).is_ascii()).count();
+    let decode = |name: &String| match is_local || is_escaped(name) {
         true => encoding.decode_without_bom_handling(&unescaped(name)).0.into_owned(),
         false => name.clone(),
     };
@@ -102,6 +104,10 @@ mod tests {
             assert_eq!(names, expected);
             assert!(notice.contains(how), "{notice}");
         }
+        // The last name is valid UTF-8 too.
+        let mut names = [zhang, b"\xc0\xee\xcb\xc4", b"\xd6\xa3\xce\xb0"].map(decode_or_escape);
+        assert!(decode_class(&mut names).is_some());
+        assert_eq!(names, ["张三", "李四", "郑伟"]);
         assert_eq!(decode_class(&mut [String::from("Иван")]), None);
     }
 }
