@@ -75,8 +75,8 @@ impl Config {
     /// A description of the problem and its place in the file.
     pub fn read(path: &Path) -> Result<Config, String> {
         let shown = path.display();
-        let text =
-            fs::read_to_string(path).map_err(|error| format!("cannot read {shown}: {error}"))?;
+        let bytes = fs::read(path).map_err(|error| format!("cannot read {shown}: {error}"))?;
+        let text = String::from_utf8(bytes).map_err(|_| format!("{shown}: save it as UTF-8"))?;
         let mut config = Config::parse(&text).map_err(|problem| format!("{shown}: {problem}"))?;
         if let Some(doubt) = config.address_warning() {
             eprintln!("warning: {shown}: {doubt}");
