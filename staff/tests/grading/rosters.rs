@@ -265,4 +265,8 @@ fn a_guessed_encoding_gets_a_notice_and_a_corrected_name_keeps_its_row() {
         "{said}"
     );
     assert_eq!(office.column("points"), ["200", "200"]);
+
+    office.write("roster.csv", &roster(["Иван", "Анна"]));
+    assert!(!office.grade("--part=2B --roster=roster.csv", 0).contains("no listed student"));
+    assert_eq!(office.column("id"), ["1001", "1002"]);
 }

@@ -107,12 +107,14 @@ impl SavedRows<'_> {
         }
     }
 
-    /// A row that a list has named stays with its ids, even if the list now has quite another name
-    /// for them, as after a wrong encoding. The ids in other rows may be of another kind.
+    /// A row stays with its ids, even if the list now has quite another name for them, as after a
+    /// wrong encoding. But a row that an upload from Canvas has named has another kind of id.
     fn owner_with_corrected_name(&self, grade: &Grade, student: &Person) -> Match {
-        let is_from_list = !student.ids.is_empty() && grade.name == student.folder_name();
+        let mut uploads = grade.upload_names().filter_map(|name| ExportedName::parse(name));
+        let has_listed_ids =
+            grade.name == student.folder_name() || !uploads.any(|it| it.is_canvas());
         let position = self.people.all.iter().position(|person| person.ids == student.ids);
-        Match::loose(position.filter(|_| is_from_list))
+        Match::loose(position.filter(|_| has_listed_ids && !student.ids.is_empty()))
     }
 
     /// Reads the student's number or group in an upload from the roster's own service.
