@@ -106,17 +106,12 @@ pub use in_flight::CallsInFlight;
 #[doc(hidden)]
 pub use interception::{Fate, Hold, Interception};
 pub use labrt::Simulation;
-#[expect(deprecated, reason = "programs of earlier releases call it")]
-pub use labrt::simulate;
 pub use life::{CrashAtReply, Life};
 pub use network::Network;
 pub use remote::{NoteListener, Remote};
 pub use server::Server;
 pub use trace::{EntryTerms, Fact, ShardFact, ShardRecorder};
 pub use transport::{Answer, Transport};
-
-// Names from earlier releases.
-pub use {connection::RequestHandler as Answering, remote::NoteListener as Hears};
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;

@@ -19,10 +19,6 @@ use std::process::{Command, Stdio};
 const SKIPPED_TESTS: &[&str] = &[
     // They repeat a few operations with hundreds or thousands of seeds.
     "any_program::wrong::",
-    "earlier::a_race_in_the_first_use",
-    "earlier::a_short_timeout",
-    "earlier::other_timeouts",
-    "earlier::statics_count",
     "labrt::sim::lateness::",
     "many_worlds::",
     "runtimes::everywhere::",
@@ -38,7 +34,6 @@ const SKIPPED_TESTS: &[&str] = &[
     "runtimes::simulation::hostile::nobody_starves",
     "runtimes::simulation::verdicts::",
     // They start more threads than valgrind allows, which is 500.
-    "earlier::more_threads",
     "runtimes::reports::of_very_many_threads",
     "too_many_",
     // Each waits for the watchdog in a new process, which takes seconds to start.

@@ -30,34 +30,10 @@ pub enum Kind {
     Append,
 }
 
-/// A student's clerk for a key/value service. Implement [`perform`](Clerk::perform), or all three
-/// of the other methods, because the defaults call each other.
+/// A student's clerk for a key/value service.
 pub trait Clerk: Send + 'static {
     /// Returns the value that a Get read, or an empty string for a write.
-    #[allow(deprecated)]
-    fn perform(&mut self, Operation { kind, key, value }: &Operation) -> String {
-        match kind {
-            Kind::Get => return self.get(key),
-            Kind::Put => self.put(key, value),
-            Kind::Append => self.append(key, value),
-        }
-        String::new()
-    }
-
-    #[deprecated = "use `perform`"]
-    fn get(&mut self, key: &str) -> String {
-        self.perform(&Operation { kind: Kind::Get, key: key.into(), value: String::new() })
-    }
-
-    #[deprecated = "use `perform`"]
-    fn put(&mut self, key: &str, value: &str) {
-        self.perform(&Operation { kind: Kind::Put, key: key.into(), value: value.into() });
-    }
-
-    #[deprecated = "use `perform`"]
-    fn append(&mut self, key: &str, value: &str) {
-        self.perform(&Operation { kind: Kind::Append, key: key.into(), value: value.into() });
-    }
+    fn perform(&mut self, operation: &Operation) -> String;
 }
 
 /// A client that reads and writes keys through a student's clerk. Its operations go into the

@@ -63,7 +63,6 @@ mod appends;
 mod client;
 mod client_threads;
 mod cluster;
-mod earlier;
 mod group;
 mod history;
 mod key_steps;
@@ -79,9 +78,6 @@ pub use appends::element;
 pub use client::{Clerk, Client, Kind, Operation};
 pub use client_threads::{ClientThreads, Waiting};
 pub use cluster::{Cluster, Done};
-#[allow(deprecated)]
-pub use earlier::judge;
-pub use earlier::{Appending, Crowd, OnAnyKey};
 pub use group::{Group, RAFT_STATE_SLACK};
 pub use harness::{NetworkMode, Service};
 #[doc(hidden)]

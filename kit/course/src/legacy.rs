@@ -114,13 +114,6 @@ pub(crate) fn evidence<'w>(what: &'w str, claim: &str) -> Option<&'w str> {
     what.strip_prefix(claim)?.strip_prefix(": ")
 }
 
-/// Whether a line below a broken rule introduces the reply that the rule has seen.
-pub fn introduces_reply(line: &str) -> bool {
-    // Runs that were stored before 2026.8 have the second form.
-    let is_sighting = line.starts_with("the test saw ") || line.starts_with("the rule saw ");
-    is_sighting && line.contains("'s reply through ")
-}
-
 /// Splits off the suspicion of the rules, which the harness appends to a failed check.
 pub(crate) fn without_suspicion(evidence: &str) -> (&str, Option<&str>) {
     let parts = evidence.split_once("; before that, ");

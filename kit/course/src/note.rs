@@ -69,13 +69,6 @@ pub struct Note {
     pub text: String,
 }
 
-/// Programs written for earlier releases join the notes of a run as strings.
-impl std::borrow::Borrow<str> for Note {
-    fn borrow(&self) -> &str {
-        &self.text
-    }
-}
-
 impl Note {
     pub fn new(id: NoteId, text: impl Into<String>) -> Note {
         Note { id, text: text.into(), ..Note::default() }

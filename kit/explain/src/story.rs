@@ -184,13 +184,7 @@ fn story_of_subject<'t>(
     Story { heading: wait.heading, rows }
 }
 
-impl Finding {
-    /// Whether this is the story of a client that sends its requests again and again.
-    pub fn has_busy_client(&self) -> bool {
-        let repeats = sentence!("story-repeating", client = 0_usize).id;
-        matches!(self.seen.values.get("verdict"), Some(Value::Sentence(it)) if it.id == repeats)
-    }
-}
+impl Finding {}
 
 impl Story<'_> {
     /// Sorts the rows by their events. The first rule that names an event describes it.

@@ -9,8 +9,6 @@
 mod commands;
 mod progress;
 
-#[allow(deprecated)]
-pub use crate::earlier::checks::{AppliedLog, Elections, Property, Started, Violation};
 pub use commands::{Commands, Redelivery, Suspect};
 pub use progress::Progress;
 

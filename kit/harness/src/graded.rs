@@ -31,8 +31,6 @@ mod test;
 pub(crate) use epilogue::PassedChecks;
 pub use epilogue::end_story;
 
-#[allow(deprecated)]
-pub use crate::earlier::TIME_LIMIT;
 pub use crate::failing::{note, proved_wrong};
 
 pub use course::{Figures, Work};

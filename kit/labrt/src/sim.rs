@@ -30,7 +30,6 @@ use parking_lot::Mutex;
 
 use crate::runtime::{self, current_sim};
 use crate::scope_guard::ScopeGuard;
-use crate::simulate::report_pass;
 use crate::thread_info::with_thread_locals;
 use crate::time::Duration;
 use crate::world::{Failure, Options, World};
@@ -68,10 +67,7 @@ pub use stalls::{
     release_timers, stall_server,
 };
 use trace::{HARNESS_OBJECT, Op};
-use world_rules::{LeftoverThreads, RunPurpose, WorldRules};
-
-// Names from earlier releases.
-pub use {LatenessSettings as Lateness, OnDivergence as Otherwise, Replay as Follow};
+use world_rules::{LeftoverThreads, WorldRules};
 
 /// If no thread ends in this many rounds, the remaining threads must be catching the panic that
 /// should unwind them.
@@ -155,11 +151,7 @@ pub(crate) fn run_world<T: Send + 'static>(
             // An unused value is dropped here, because it may belong to this world.
             if !engine.fail_on_pending_misuse() && !engine.is_ending() {
                 *value.lock() = Some(result);
-                let WorldRules { leftovers, purpose, .. } = engine.rules;
-                if purpose == Some(RunPurpose::Verdict) {
-                    report_pass();
-                }
-                if leftovers == LeftoverThreads::Stay || purpose.is_some() {
+                if engine.rules.leftovers == LeftoverThreads::Stay {
                     let_others_end(&engine);
                 }
                 engine.end();
@@ -221,7 +213,7 @@ fn let_others_end(engine: &Engine) {
 /// Unwinds the remaining threads that the rules allow, and returns those that will not end. A
 /// thread whose destructors wait for other threads is resumed after those have had their turn.
 fn unwind_remaining_threads(engine: &Engine, backend: &mut dyn BackendDriver) -> Vec<String> {
-    let mut alive = engine.choose_threads_to_unwind();
+    let mut alive = engine.threads_that_unwind();
     let mut idle_rounds = 0;
     loop {
         if alive.is_empty() || idle_rounds == MAX_ROUNDS_WITHOUT_EXIT {

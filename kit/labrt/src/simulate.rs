@@ -2,7 +2,6 @@
 
 #[cfg(unix)]
 pub(crate) mod callers;
-mod earlier;
 #[cfg(unix)]
 mod fork_server;
 mod operations;
@@ -14,16 +13,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use crate::limits::STACK_BYTES;
-use crate::sim::world_rules::{LeftoverThreads, RunPurpose, WorldRules};
+use crate::sim::world_rules::{LeftoverThreads, WorldRules};
 use crate::sim::{Backend, LateKind, LatenessSettings, Policy, Schedule};
 use crate::world::{Failure, FailureClues, Options, World};
-#[expect(deprecated, reason = "programs of earlier releases call it")]
-pub use earlier::simulate;
 use report::Describe;
 #[cfg(unix)]
 pub(crate) use report::exit_if_stuck_in_own_process;
-pub(crate) use report::{FailureScene, note_foreign_lock_wait, on_first_failure, report_pass};
-use runner::{RunOutput, SeedRunner};
+pub(crate) use report::{FailureScene, note_foreign_lock_wait, on_first_failure};
+use runner::SeedRunner;
 
 /// The size of std's stacks.
 const STD_STACK_BYTES: usize = 2 << 20;
@@ -62,7 +59,6 @@ pub struct Simulation {
     leftovers: LeftoverThreads,
     on_failure: fn(u64, &Failure),
     describe: Option<Describe>,
-    purpose: Option<RunPurpose>,
 }
 
 impl Default for Simulation {
@@ -86,7 +82,6 @@ impl Simulation {
             leftovers: if cfg!(unix) { LeftoverThreads::Exit } else { LeftoverThreads::Stay },
             on_failure: |_, _| {},
             describe: None,
-            purpose: None,
         }
     }
 
@@ -158,7 +153,7 @@ impl Simulation {
         let runner = SeedRunner::new(self.clone(), body);
         let mut seeds = seeds.into_iter().peekable();
         let first_seed = seeds.peek().copied();
-        if let Err((seed, failure)) = runner.run_each(&mut seeds, &mut RunOutput::printed()) {
+        if let Err((seed, failure)) = runner.run_each(&mut seeds) {
             runner.fail(seed, &failure, first_seed);
         }
     }
@@ -177,13 +172,12 @@ impl Simulation {
         describe: fn(&Failure, &FailureClues) -> String,
     ) -> Result<(), String> {
         let runner = SeedRunner::new(Simulation { describe: Some(describe), ..self }, body);
-        let ended = runner.run_each(&mut seeds.into_iter(), &mut RunOutput::printed());
+        let ended = runner.run_each(&mut seeds.into_iter());
         ended.map_err(|(_, failure)| failure.report)
     }
 
     fn create_world(&self, name: String, seed: u64) -> Arc<World> {
-        let Simulation { steps, time_limit, watchdog, policy, late, leftovers, purpose, .. } =
-            *self;
+        let Simulation { steps, time_limit, watchdog, policy, late, leftovers, .. } = *self;
         let (backend, stack) = match leftovers {
             LeftoverThreads::Unwind => (Backend::Coroutines, STACK_BYTES),
             _ => (Backend::Threads, STD_STACK_BYTES.max(crate::limits::stack_size())),
@@ -199,7 +193,6 @@ impl Simulation {
             stack_bytes: stack,
             watchdog,
             leftovers,
-            purpose,
             policy: None,
         };
         World::simulated(Options { name, seed, time_limit }, schedule, rules)

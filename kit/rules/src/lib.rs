@@ -37,7 +37,6 @@
 #![forbid(unsafe_code)]
 
 mod broken;
-mod earlier;
 mod facts;
 mod groups;
 mod handlers;

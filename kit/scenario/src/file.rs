@@ -71,11 +71,6 @@ impl Scenario {
         Edition::built_in().read(bytes)
     }
 
-    /// Like [`Edition::is_scenario`], with the parts of [`Part::ALL`].
-    pub fn is_meant_by(bytes: &[u8]) -> bool {
-        Edition::built_in().is_scenario(bytes)
-    }
-
     /// Like [`Edition::part_named_in`], with the parts of [`Part::ALL`].
     pub fn part_named_in(bytes: &[u8]) -> Option<Part> {
         Edition::built_in().part_named_in(bytes)

@@ -8,8 +8,6 @@
 //! parser. The tests never do, and their optimized build would take much longer.
 
 pub use crate::annotated::{AnnotatedTrace, Extras};
-#[allow(deprecated)]
-pub use crate::earlier::{ReadError, is_meant};
 use crate::event::{Event, EventKind};
 pub use crate::group::{Group, Header, name_parts, selects_server};
 use crate::states;

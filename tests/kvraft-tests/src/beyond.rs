@@ -4,8 +4,6 @@
 //! linearizable. Once all servers are up and connected again, every clerk must be answered. If
 //! `max_raft_state` is given, snapshots keep the servers' Raft state below that many bytes.
 
-#[allow(deprecated)]
-pub use crate::earlier::{OldLeader, Retries};
 pub use cluster::Waiting;
 
 use crate::{Client, ClientLinks, Cluster, ELECTION_TIMEOUT, element};
@@ -82,18 +80,6 @@ fn append_with_delays(cluster: &Cluster, mut client: Client, number: usize) {
     client.check(&key, &expected);
 }
 
-/// The argument of [`retries`]: the limit on the Raft state, as an `Option<usize>`.
-pub trait RetryRounds {
-    /// Returns the number of rounds and the limit.
-    fn rounds_and_limit(self) -> (usize, Option<usize>);
-}
-
-impl RetryRounds for Option<usize> {
-    fn rounds_and_limit(self) -> (usize, Option<usize>) {
-        (5, self)
-    }
-}
-
 /// A leader crashes just before or after it executes a clerk's request, and the answer is lost. The
 /// clerk asks the next leader and the one after that, which may have started from a snapshot.
 ///
@@ -101,13 +87,12 @@ impl RetryRounds for Option<usize> {
 /// another server executed it (section 8). A leader may also have the first copy in its log, not
 /// yet committed. It cannot know that when the second copy arrives, but it must notice when both
 /// are applied.
-pub fn retries(max_raft_state: impl RetryRounds) -> ScenarioResult {
-    let (rounds, max_raft_state) = max_raft_state.rounds_and_limit();
+pub fn retries(max_raft_state: Option<usize>) -> ScenarioResult {
     let cluster = Cluster::new(3, NetworkMode::Reliable, max_raft_state);
     let mut other = cluster.make_client(1, cluster.servers());
     let mut client = cluster.make_client(0, cluster.servers());
     let mut expected = String::new();
-    for round in 0..rounds {
+    for round in 0..5 {
         client.check("k", &expected);
         let Some((leader, rest)) = cluster.leader_and_others() else { break };
         let links = client.links();
@@ -160,20 +145,12 @@ fn delay_acknowledgements(cluster: &Cluster, leader: usize, rest: &[usize]) {
 /// The waiting clerks append to key "w", and the other clerk to key "o". All of them read both
 /// keys. `others` says how many operations the other clerk does in the meantime.
 pub fn old_leader(others: Range<usize>, max_raft_state: Option<usize>) -> ScenarioResult {
-    old_leader_in_rounds(3, others, max_raft_state)
-}
-
-pub(crate) fn old_leader_in_rounds(
-    rounds: usize,
-    others: Range<usize>,
-    max_raft_state: Option<usize>,
-) -> ScenarioResult {
     let cluster = Cluster::new(5, NetworkMode::Reliable, max_raft_state);
     let mut free = cluster.make_client(WAITING_CLERKS, cluster.servers());
     let mut clients: Vec<Client> =
         (0..WAITING_CLERKS).map(|it| cluster.make_client(it, [])).collect();
     let (mut appended, mut by_free) = (0, 0);
-    for _ in 0..rounds {
+    for _ in 0..3 {
         free.get("w");
         let Some((leader, rest)) = cluster.leader_and_others() else { continue };
         cut_off(&cluster, leader, &rest);

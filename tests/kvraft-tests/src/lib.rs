@@ -32,13 +32,10 @@ mod signatures;
 
 pub mod beyond;
 mod cluster;
-mod earlier;
 mod hunt;
 mod scenario;
 
 pub use ::cluster::{Client, ClientLinks, ELECTION_TIMEOUT, NetworkMode, element};
 pub use cluster::Cluster;
-#[allow(deprecated)]
-pub use earlier::Setup;
 pub use hunt::hunt;
 pub use scenario::{Scenario, speed};

@@ -8,9 +8,6 @@ pub mod figure_8;
 pub mod killed;
 pub mod timers;
 
-#[allow(deprecated)]
-pub use crate::earlier::disturb;
-
 use crate::agreement::{AGREEMENT_LIMIT, Repeat};
 use crate::hunt::{MemberFunctions, play, play_with_members};
 use crate::{Cluster, Retry, SNAPSHOT_INTERVAL, Service, Snapshots, Value};

@@ -27,7 +27,6 @@ mod agreement;
 mod applier;
 pub mod beyond;
 mod cluster;
-mod earlier;
 mod election_timers;
 mod faults;
 mod host;
@@ -44,8 +43,6 @@ mod value;
 
 pub use agreement::Retry;
 pub use cluster::Cluster;
-#[allow(deprecated)]
-pub use earlier::{AnsweredLeaders, Setup};
 pub use election_timers::{ElectionTimers, Gap, Since};
 pub use harness::{NetworkMode, Promise, Slow};
 pub use hunt::{MemberFunctions, hunt, hunt_members};

@@ -31,7 +31,6 @@
 mod signatures;
 
 pub mod beyond;
-mod earlier;
 mod groups;
 mod hunt;
 mod keys;

@@ -16,22 +16,8 @@ pub(crate) struct WorldRules {
     /// How long a thread may run between two scheduling points, if not the watchdog's default.
     pub(crate) watchdog: Option<Duration>,
     pub(crate) leftovers: LeftoverThreads,
-    /// Set if the world is a run of the deprecated `labrt::simulate`.
-    pub(crate) purpose: Option<RunPurpose>,
     /// Takes precedence over the policy of the schedule.
     pub(crate) policy: Option<AnyPolicy>,
-}
-
-/// Why `labrt::simulate` runs a seed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum RunPurpose {
-    /// A copy of the process decides whether the seed passes.
-    Verdict,
-    /// The seed has passed, and runs again to leave its results in statics.
-    #[cfg_attr(not(unix), expect(dead_code, reason = "only Unix can copy a process"))]
-    Results,
-    /// The seed has only this run, because the closure owns something.
-    VerdictAndResults,
 }
 
 /// What becomes of the threads that are alive when a world ends.
@@ -51,15 +37,8 @@ impl WorldRules {
         stack_bytes: STACK_BYTES,
         watchdog: None,
         leftovers: LeftoverThreads::Unwind,
-        purpose: None,
         policy: None,
     };
-
-    /// Does a `OnceLock` start without a value in this world?
-    pub(crate) fn has_own_once_locks(&self) -> bool {
-        self.leftovers == LeftoverThreads::Unwind
-            || matches!(self.purpose, Some(RunPurpose::Results | RunPurpose::VerdictAndResults))
-    }
 
     /// Does the world run any program, whose threads work for no server?
     #[inline]

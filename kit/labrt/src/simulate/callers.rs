@@ -10,7 +10,6 @@ use std::sync::OnceLock;
 use super::fork_server;
 use super::operations::Stacks;
 use super::report::{RunFailure, Verdict, report_and_exit};
-use super::runner::RunOutput;
 use crate::frames::{Frame, users_frames};
 use crate::sim::guard::bypass;
 use crate::sim::unwatched;
@@ -39,7 +38,7 @@ pub(super) fn find(seed: u64, failure: &RunFailure, run: fork_server::RunSeed<'_
         WANTED.get_or_init(|| failure.event_count - events.len()..failure.event_count);
         run(seed)
     };
-    let ended = fork_server::run_each(&mut [seed].into_iter(), &repeat, &mut RunOutput::held());
+    let ended = fork_server::run_each(&mut [seed].into_iter(), &repeat, false);
     let Err((_, repeated)) = ended else { return Err(DIFFERENT_RUN) };
     let backtraces = repeated.report.strip_prefix(SEPARATOR).filter(|_| repeated.events == *events);
     let stacks: Vec<Vec<Frame>> =

@@ -24,7 +24,7 @@ use std::thread;
 use std::time::Duration;
 
 use super::report::{self, RunFailure, Verdict};
-use super::runner::{FirstFailure, RunOutput};
+use super::runner::FirstFailure;
 use crate::fork::{ChildProcess, exit_immediately, fork};
 use crate::sim::guard;
 use crate::sim::last_steps::LastSteps;
@@ -44,11 +44,11 @@ const MAX_REPEATS: u32 = 12;
 pub(super) fn run_each(
     seeds: &mut dyn Iterator<Item = u64>,
     run: RunSeed<'_>,
-    output: &mut RunOutput,
+    prints_output: bool,
 ) -> FirstFailure {
     let mut server = None;
     for seed in seeds {
-        let ended = run_until_certain(&mut server, seed, run, output);
+        let ended = run_until_certain(&mut server, seed, run, prints_output);
         let ended =
             ended.unwrap_or_else(|error| Err(format!("cannot copy the process: {error}").into()));
         ended.map_err(|failure| (seed, failure))?;
@@ -60,7 +60,7 @@ fn run_until_certain(
     server: &mut Option<ForkServer>,
     seed: u64,
     run: RunSeed<'_>,
-    output: &mut RunOutput,
+    prints_output: bool,
 ) -> io::Result<Result<(), RunFailure>> {
     let mut pauses = (0..MAX_REPEATS).map(|power| Duration::from_millis(1 << power));
     let began = std::time::Instant::now();
@@ -76,17 +76,21 @@ fn run_until_certain(
             thread::sleep(pause);
             continue;
         }
-        output.add(&drain_file(&ready.files.output)?, &drain_file(&ready.files.errors)?);
+        let (output, errors) = (drain_file(&ready.files.output)?, drain_file(&ready.files.errors)?);
+        if prints_output {
+            // This is the caller's thread, so the test framework captures the text.
+            print!("{}", String::from_utf8_lossy(&output));
+            eprint!("{}", String::from_utf8_lossy(&errors));
+        }
         let report = match report.split_first() {
             Some((_, text)) => String::from_utf8_lossy(text).into_owned(),
             None => describe_crash(status, &ready.files.last_steps),
         };
         let (events, event_count) = ready.files.last_steps.events();
         *server = Some(ready);
-        let follows_short_timeout = verdict == Some(Verdict::FailedAfterShortTimeout as u8);
         return Ok(match verdict {
             Some(verdict) if verdict == Verdict::Passed as u8 => Ok(()),
-            _ => Err(RunFailure { report, events, event_count, follows_short_timeout }),
+            _ => Err(RunFailure { report, events, event_count }),
         });
     }
 }

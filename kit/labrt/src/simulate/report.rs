@@ -20,8 +20,6 @@ pub(super) enum Verdict {
     Failed,
     /// The run failed, perhaps because the copy was made while another thread held a lock.
     Doubtful,
-    /// See [`RunFailure::follows_short_timeout`].
-    FailedAfterShortTimeout,
 }
 
 /// How a run failed.
@@ -34,8 +32,6 @@ pub(super) struct RunFailure {
     /// The number of all events, if the run had its own process.
     #[cfg(unix)]
     pub(super) event_count: usize,
-    /// A thread panicked after a short timeout, which late threads may have caused.
-    pub(super) follows_short_timeout: bool,
 }
 
 impl From<String> for RunFailure {
@@ -94,24 +90,20 @@ pub(crate) fn on_first_failure(engine: &Engine, failure: &Failure) {
     let world = engine.world();
     let scene = FailureScene { events: engine.last_events(), lateness: engine.total_lateness() };
     world.scene.get_or_init(|| scene);
-    let follows_short_timeout = world.follows_short_timeout();
-    let verdict =
-        if follows_short_timeout { Verdict::FailedAfterShortTimeout } else { Verdict::Failed };
-    exit_with_failure(failure, &world.clues(), verdict, || describe_with_notes(&world, failure));
+    exit_with_failure(failure, &world.clues(), || describe_with_notes(&world, failure));
 }
 
 /// Reports a thread that never reaches a scheduling point, and ends the process, if it exists only
 /// for this run. The caller is not a thread of the run.
 #[cfg(unix)]
 pub(crate) fn exit_if_stuck_in_own_process(failure: &Failure) {
-    exit_with_failure(failure, &FailureClues::default(), Verdict::Failed, || describe(failure));
+    exit_with_failure(failure, &FailureClues::default(), || describe(failure));
 }
 
 /// Reports the failure and ends the process, if it exists only for this run.
 fn exit_with_failure(
     failure: &Failure,
     clues: &FailureClues,
-    verdict: Verdict,
     default_report: impl FnOnce() -> String,
 ) {
     if REPORT_FILE.get().is_none() {
@@ -125,15 +117,7 @@ fn exit_with_failure(
         });
         own_report.unwrap_or_else(default_report)
     });
-    report_and_exit(if is_doubtful { Verdict::Doubtful } else { verdict }, &report);
-}
-
-/// Gives the verdict before the threads that are left run, so that they cannot change it.
-pub(crate) fn report_pass() {
-    if let Some(mut file) = REPORT_FILE.get() {
-        // If this fails, the end of the run gives the verdict.
-        let _ = bypass(|| file.write_all(&[Verdict::Passed as u8]));
-    }
+    report_and_exit(if is_doubtful { Verdict::Doubtful } else { Verdict::Failed }, &report);
 }
 
 /// From now on, this process exists only for one run.

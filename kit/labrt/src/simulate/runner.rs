@@ -7,7 +7,7 @@ use super::operations::{Stacks, list_operations};
 use super::report::{FAILURE_HOOK, RunFailure, describe_with_notes};
 use super::text::note;
 use crate::limits::MAX_LEAKED_THREADS;
-use crate::sim::world_rules::{LeftoverThreads, RunPurpose};
+use crate::sim::world_rules::LeftoverThreads;
 use crate::sim::{self, Engine};
 
 /// The first seed that failed, and how.
@@ -36,22 +36,13 @@ impl<F: Fn() + Clone + Send + 'static> SeedRunner<F> {
         SeedRunner { settings, name: Location::caller().to_string(), body }
     }
 
-    pub(super) fn with_settings(&self, settings: Simulation) -> SeedRunner<F> {
-        SeedRunner { settings, ..self.clone() }
-    }
-
-    /// Runs seeds until one fails. `output` receives what copies of the process print.
-    #[cfg_attr(not(unix), expect(unused_variables, reason = "only Unix can copy a process"))]
-    pub(super) fn run_each(
-        &self,
-        seeds: &mut dyn Iterator<Item = u64>,
-        output: &mut RunOutput,
-    ) -> FirstFailure {
+    /// Runs seeds until one fails.
+    pub(super) fn run_each(&self, seeds: &mut dyn Iterator<Item = u64>) -> FirstFailure {
         let batch_size = match self.settings.leftovers {
             #[cfg(unix)]
             LeftoverThreads::Exit => {
                 let run = |seed| self.clone().run_seed(seed);
-                return super::fork_server::run_each(seeds, &run, output);
+                return super::fork_server::run_each(seeds, &run, true);
             }
             LeftoverThreads::Unwind => SEEDS_PER_THREAD,
             _ => 1,
@@ -68,8 +59,7 @@ impl<F: Fn() + Clone + Send + 'static> SeedRunner<F> {
     }
 
     fn check_room_for_threads(&self) -> Result<(), RunFailure> {
-        let leaks = self.settings.leftovers == LeftoverThreads::Stay
-            && self.settings.purpose != Some(RunPurpose::VerdictAndResults);
+        let leaks = self.settings.leftovers == LeftoverThreads::Stay;
         if leaks && Engine::threads_in_process() > MAX_LEAKED_THREADS {
             return Err(RunFailure::from(format!(
                 "runs in this process have left {MAX_LEAKED_THREADS} threads behind: end them \
@@ -88,13 +78,12 @@ impl<F: Fn() + Clone + Send + 'static> SeedRunner<F> {
         }
         let Err(failure) = sim::run_world(&world, self.body.clone()).result else { return Ok(()) };
         (self.settings.on_failure)(seed, &failure);
-        let follows_short_timeout = world.follows_short_timeout();
         let report = match self.settings.describe {
             Some(describe) => describe(&failure, &world.clues()),
             None => describe_with_notes(&world, &failure),
         };
         let events = world.scene.get().map(|scene| scene.events.clone()).unwrap_or_default();
-        Err(RunFailure { events, follows_short_timeout, ..RunFailure::from(report) })
+        Err(RunFailure { events, ..RunFailure::from(report) })
     }
 
     /// A seed that has run in this process is not repeated, because it would leave results twice.
@@ -121,40 +110,5 @@ impl<F: Fn() + Clone + Send + 'static> SeedRunner<F> {
         }
         let operations = list_operations(&failure.events, &self.find_callers(seed, failure));
         panic!("{report}\n{}", operations.trim_end());
-    }
-}
-
-/// What copies of the process have printed.
-pub(super) struct RunOutput {
-    /// The text waits for [`print`](RunOutput::print).
-    #[cfg_attr(not(unix), expect(dead_code, reason = "only Unix can copy a process"))]
-    is_held: bool,
-    stdout: String,
-    stderr: String,
-}
-
-impl RunOutput {
-    /// Prints the output of each run when the run has ended.
-    pub(super) fn printed() -> RunOutput {
-        RunOutput { is_held: false, stdout: String::new(), stderr: String::new() }
-    }
-
-    pub(super) fn held() -> RunOutput {
-        RunOutput { is_held: true, ..RunOutput::printed() }
-    }
-
-    #[cfg(unix)]
-    pub(super) fn add(&mut self, stdout: &[u8], stderr: &[u8]) {
-        self.stdout += &String::from_utf8_lossy(stdout);
-        self.stderr += &String::from_utf8_lossy(stderr);
-        if !self.is_held {
-            self.print();
-        }
-    }
-
-    /// Prints from the caller's thread, so that the test framework captures the text.
-    pub(super) fn print(&mut self) {
-        print!("{}", std::mem::take(&mut self.stdout));
-        eprint!("{}", std::mem::take(&mut self.stderr));
     }
 }

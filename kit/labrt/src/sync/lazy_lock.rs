@@ -49,8 +49,6 @@ impl<T, F: FnOnce() -> T> LazyLock<T, F> {
     pub fn force(this: &LazyLock<T, F>) -> &T {
         let mut is_used_up = false;
         let value = this.value.get_or_init(|| {
-            // `value` has given the warning, with the caller's line.
-            this.init_started.omit_warning();
             let mut is_first = false;
             this.init_started.get_or_init(|| is_first = true);
             assert!(is_first, "LazyLock instance has previously been poisoned");

@@ -141,8 +141,6 @@ impl World {
             lock_held_in_call: has_table.then(|| lock_held_in_call(self)).flatten(),
             is_thread_refused: failure.kind == FailureKind::Panic
                 && ThreadInfo::try_current().is_some_and(was_refused),
-            follows_short_timeout: failure.kind == FailureKind::Panic
-                && self.engine.as_ref().is_some_and(|engine| engine.has_missed_short_timeout()),
             cycle: (failure.kind == FailureKind::Deadlock).then(cycle_of_this_thread).flatten(),
         }
     }

@@ -64,8 +64,6 @@ pub struct FailureClues {
     pub lock_held_in_call: Option<String>,
     /// Whether the failure is the panic of a thread that was refused another thread.
     pub is_thread_refused: bool,
-    /// Whether the failure is a panic after a short timeout, which late threads may have caused.
-    pub follows_short_timeout: bool,
     /// The threads of a deadlock, if they wait for each other's locks or ends.
     pub cycle: Option<WaitCycle>,
 }
@@ -95,11 +93,6 @@ impl World {
     /// Returns the clues of the first failure, or empty ones.
     pub(crate) fn clues(&self) -> FailureClues {
         self.clues.get().cloned().unwrap_or_default()
-    }
-
-    /// See [`FailureClues::follows_short_timeout`].
-    pub(crate) fn follows_short_timeout(&self) -> bool {
-        self.clues.get().is_some_and(|clues| clues.follows_short_timeout)
     }
 
     /// The index of the row in the failure's table that shows a long wait of this thread.

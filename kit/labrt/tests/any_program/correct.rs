@@ -8,7 +8,7 @@ use std::sync::Arc;
 use labrt::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
 use labrt::sync::{Condvar, Mutex};
 use labrt::time::{Duration, Instant};
-use labrt::{Simulation, channel, simulate, thread};
+use labrt::{Simulation, channel, thread};
 
 use crate::both_ways;
 
@@ -34,7 +34,7 @@ unsafe impl GlobalAlloc for Counting {
 
 #[test]
 fn an_allocator_may_count() {
-    simulate(0..20, || {
+    Simulation::new().run(0..20, || {
         let (before, (sender, receiver)) = (COUNTING.0.load(SeqCst), channel::unbounded());
         thread::spawn(move || (0..50).for_each(|it| sender.send(Box::new(it)).unwrap()));
         assert_eq!(receiver.iter().count(), 50);
@@ -46,7 +46,7 @@ fn an_allocator_may_count() {
 fn no_run_sees_what_an_earlier_one_left() {
     static RUNS: Mutex<u32> = Mutex::new(0);
     *RUNS.lock() = 7;
-    simulate(0..10, || {
+    Simulation::new().run(0..10, || {
         assert_eq!(std::mem::replace(&mut *RUNS.lock(), 8), 7);
         std::mem::forget(RUNS.lock());
     });
@@ -57,7 +57,7 @@ fn no_run_sees_what_an_earlier_one_left() {
 fn a_body_that_owns_something_can_leave_results_in_it() {
     let results = Arc::new(Mutex::new(0));
     let theirs = results.clone();
-    simulate(0..20, move || {
+    Simulation::new().in_this_process().run(0..20, move || {
         let theirs = theirs.clone();
         // The run may end while this thread has the lock.
         thread::spawn(move || *theirs.lock() += 1);
@@ -72,7 +72,7 @@ fn a_lock_may_be_held_outside_when_the_process_is_copied() {
     // The copy for seed 0 has the lock locked for good, and seed 1 needs it.
     let seeds = (0..2).inspect(|seed| drop(held.take_if(|_| *seed == 1)));
     let in_time = || drop(LOCK.try_lock_for(Duration::from_secs(60)).unwrap());
-    simulate(seeds, move || _ = (labrt::world::seed() == 1).then(in_time));
+    Simulation::new().run(seeds, move || _ = (labrt::world::seed() == 1).then(in_time));
 }
 
 #[test]
@@ -112,7 +112,7 @@ fn a_thread_that_joins_itself_panics_alone() {
 #[test]
 fn the_caller_may_hold_the_output() {
     let _held = std::io::stdout().lock();
-    simulate([0], || ());
+    Simulation::new().run([0], || ());
 }
 
 #[test]
@@ -135,7 +135,7 @@ fn a_real_lock_may_be_held_while_other_threads_run() {
 
 #[test]
 fn a_thread_may_spin_while_another_sleeps() {
-    simulate(0..8, || {
+    Simulation::new().run(0..8, || {
         let done = Arc::new(AtomicBool::new(false));
         let theirs = done.clone();
         thread::spawn(move || {
@@ -148,7 +148,7 @@ fn a_thread_may_spin_while_another_sleeps() {
 
 #[test]
 fn many_steps_and_much_time_are_no_livelock() {
-    simulate([0], || {
+    Simulation::new().run([0], || {
         let count = AtomicUsize::new(0);
         (0..550_000).for_each(|_| _ = count.fetch_add(1, SeqCst));
         (0..60_000).for_each(|_| _ = Instant::now());
@@ -174,14 +174,14 @@ fn a_stack_is_as_large_as_in_std_or_as_asked() {
     fn fill<const BYTES: usize>() {
         black_box(&mut [1_u8; BYTES]);
     }
-    simulate([0], fill::<{ 1 << 20 }>);
+    Simulation::new().run([0], fill::<{ 1 << 20 }>);
     let large = Simulation::new().stack_size(4 << 20);
     large.run([0], || thread::spawn(fill::<{ 5 << 19 }>).join().unwrap());
 }
 
 #[test]
 fn the_condvar_of_parking_lot_needs_no_loop() {
-    simulate(0..100, || crate::wrong::wait_once(&Condvar::new()));
+    Simulation::new().run(0..100, || crate::wrong::wait_once(&Condvar::new()));
 }
 
 #[test]
@@ -192,5 +192,5 @@ fn a_condvar_like_that_of_std_works_with_two_mutexes() {
         thread::scope(|scope| drop([scope.spawn(wait), scope.spawn(wait)]));
     };
     waits();
-    simulate(0..5, waits);
+    Simulation::new().run(0..5, waits);
 }

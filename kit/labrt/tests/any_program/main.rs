@@ -1,7 +1,5 @@
 //! A `Simulation` of any program: it is sound, passes correct programs and fails wrong ones.
 
-#![expect(deprecated, reason = "`labrt::simulate` must keep these promises too")]
-
 mod correct;
 mod readable;
 mod reports;

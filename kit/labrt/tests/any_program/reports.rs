@@ -4,7 +4,7 @@ use std::process::{self, Command};
 
 use labrt::sync::{Mutex, OnceLock};
 use labrt::time::Duration;
-use labrt::{Simulation, channel, simulate, thread, world};
+use labrt::{Simulation, channel, thread, world};
 
 use crate::{both_ways, report_of};
 
@@ -33,7 +33,7 @@ fn each_limit_can_be_set() {
 
 #[test]
 fn the_longest_sleep_never_ends() {
-    let report = report_of(|| simulate([0], || thread::sleep(Duration::MAX)));
+    let report = report_of(|| Simulation::new().run([0], || thread::sleep(Duration::MAX)));
     assert!(report.contains("took longer than"), "{report}");
 }
 
@@ -56,9 +56,9 @@ fn an_endless_loop_ends_only_its_run() {
 #[cfg(unix)]
 #[test]
 fn a_run_that_ends_its_process_fails() {
-    let report = report_of(|| simulate([5], || process::abort()));
+    let report = report_of(|| Simulation::new().run([5], || process::abort()));
     assert!(report.starts_with("seed 5: the run ended its process (signal: 6"), "{report}");
-    let report = report_of(|| simulate([6], || process::exit(0)));
+    let report = report_of(|| Simulation::new().run([6], || process::exit(0)));
     assert!(report.starts_with("seed 6: the run ended its process"), "{report}");
 }
 
@@ -149,7 +149,7 @@ fn an_abort_of_this_process_names_the_seed() {
 
 #[test]
 fn the_test_framework_captures_what_runs_print() {
-    let (output, _) = output_of(|| simulate(0..3, || print!("<{}>", world::seed())));
+    let (output, _) = output_of(|| Simulation::new().run(0..3, || print!("<{}>", world::seed())));
     let (before, captured) = output.split_once(" stdout ----").expect("the test has failed");
     assert!(!before.contains('<') && captured.contains("<0><1><2>"), "{output}");
 }

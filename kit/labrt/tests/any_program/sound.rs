@@ -92,7 +92,7 @@ fn the_end_of_a_copy_drops_no_real_thread_local() {
     }
     thread_local!(static WAITS: Waits = const { Waits });
     let report = report_of(|| {
-        labrt::simulate([0], || {
+        Simulation::new().run([0], || {
             // This thread must not run once the other one has lost its thread-locals.
             thread::spawn(|| {
                 thread::sleep(Duration::from_secs(1));
@@ -117,6 +117,5 @@ fn a_once_runs_once_in_a_process() {
         simulation.run(0..5, set_up);
     }
     set_up();
-    labrt::simulate(0..5, set_up);
     assert_eq!(CALLS.load(SeqCst), 1);
 }

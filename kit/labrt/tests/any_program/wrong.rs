@@ -5,15 +5,13 @@ use std::sync::Arc;
 use labrt::sync::atomic::{AtomicBool, Ordering::SeqCst};
 use labrt::sync::{Condvar, Mutex, RwLock};
 use labrt::time::Duration;
-use labrt::{Simulation, channel, simulate, thread};
+use labrt::{Simulation, channel, thread};
 
 use crate::report_of;
 
 #[track_caller]
 fn is_found(program: fn()) {
     let report = report_of(|| Simulation::new().run(0..300, program));
-    assert!(report.contains("panicked: the bug"), "{report}");
-    let report = report_of(|| simulate(0..300, program));
     assert!(report.contains("panicked: the bug"), "{report}");
 }
 

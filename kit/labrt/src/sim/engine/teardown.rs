@@ -8,17 +8,15 @@
 //! If the rules do not allow unwinding, the driver resumes no thread, so each stops for good.
 
 use std::panic::resume_unwind;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, Once};
 use std::thread::panicking;
 
 use super::state::WorldFault;
 use super::{Engine, LIVELOCK_POINTS, SPIN_LIMIT, SwitchTarget, TaskId, WakeReason};
-use crate::limits::MAX_LEAKED_THREADS;
 use crate::output::is_unobserved;
 use crate::sim::backend::switch;
-use crate::sim::guard::write_to_stderr;
-use crate::sim::world_rules::{LeftoverThreads, RunPurpose};
+use crate::sim::world_rules::LeftoverThreads;
 use crate::thread_info::ThreadInfo;
 use crate::wait::file_line;
 use crate::world::{FailureKind, World};
@@ -29,17 +27,6 @@ pub(crate) struct WorldEndedPanic;
 /// In a world that is ending, the number of scheduling points that a thread may pass before others
 /// have a turn.
 const POINTS_PER_TEARDOWN_TURN: u64 = 1000;
-
-fn warn_of_unwinding() {
-    static WARNED: Once = Once::new();
-    WARNED.call_once(|| {
-        write_to_stderr(format_args!(
-            "warning: runs in this process have left {MAX_LEAKED_THREADS} threads behind, so \
-             `labrt::simulate` unwinds further ones out of their waits, which `unsafe` code may \
-             not expect; use `Simulation::new().run(..)`, whose runs leave nothing behind\n"
-        ));
-    });
-}
 
 impl Engine {
     #[inline]
@@ -147,37 +134,9 @@ impl Engine {
         if timed { WakeReason::TimedOut } else { WakeReason::Ending }
     }
 
-    /// Decides which of the remaining threads are unwound, and returns them, oldest first.
-    ///
-    /// After a run of `labrt::simulate` has passed, these are the threads that sleep or have not
-    /// begun. Libraries rely on the other waits not to unwind. Those threads are unwound only if
-    /// the process has no room to keep them.
-    pub(in crate::sim) fn choose_threads_to_unwind(&self) -> Vec<TaskId> {
-        if self.rules.purpose.is_some() && self.has_passed.load(Ordering::Relaxed) {
-            let has_no_room = self.rules.purpose == Some(RunPurpose::VerdictAndResults)
-                && Engine::threads_in_process() > MAX_LEAKED_THREADS;
-            if has_no_room {
-                warn_of_unwinding();
-            }
-            for task in &mut self.state().tasks {
-                let sleeps =
-                    task.info.as_ref().is_some_and(|info| info.wait_slot.lock().is_sleep());
-                task.is_chosen_to_unwind = has_no_room || sleeps || task.body.is_some();
-            }
-        }
-        self.threads_that_unwind()
-    }
-
     /// The threads that have yet to unwind, oldest first.
     pub(in crate::sim) fn threads_that_unwind(&self) -> Vec<TaskId> {
-        let mut tasks = self.live_tasks();
-        tasks.retain(|task| self.may_unwind(*task));
-        tasks
-    }
-
-    fn may_unwind(&self, task: TaskId) -> bool {
-        self.rules.leftovers == LeftoverThreads::Unwind
-            || self.state().tasks[task as usize].is_chosen_to_unwind
+        if self.rules.leftovers == LeftoverThreads::Unwind { self.live_tasks() } else { Vec::new() }
     }
 
     /// Stops the running thread for good, because it can neither go on nor be unwound.
@@ -189,8 +148,7 @@ impl Engine {
 
     pub(super) fn unwind(&self) -> ! {
         crate::observer::on_unwind();
-        let running = self.state().running;
-        if !self.may_unwind(running) {
+        if self.rules.leftovers != LeftoverThreads::Unwind {
             self.suspend_forever();
         }
         self.mark_unwinding();
