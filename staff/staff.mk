@@ -1,12 +1,11 @@
 # The commands for the course's staff and for the kit's maintainers, which are not handed out.
 
 STAFF = appeal exercise grade
-CHECKS = check check-all quick unit-tests sweep check-course packages example reports selftest \
-	reached bench zoo zoo-check zoo-correct zoo-alarms zoo-explain zoo-hunt zoo-rates zoo-reach \
-	zoo-verdicts zoo-grades zoo-schedules zoo-several check-sources check-seeds check-reference \
-	check-handouts check-zoo rewrite list-checks
+CHECKS = check check-all quick unit-tests sweep check-course packages reports selftest reached \
+	bench zoo zoo-check zoo-correct zoo-alarms zoo-explain zoo-hunt zoo-verdicts zoo-grades \
+	zoo-several rewrite list-checks
 
-.PHONY: clean-editions learner-help staff-help learn handout $(STAFF) $(CHECKS)
+.PHONY: learner-help staff-help learn handout $(STAFF) $(CHECKS)
 
 $(STAFF):
 	@$(call FORWARD,staff)
@@ -40,10 +39,3 @@ learner-help:
 
 staff-help:
 	@cat staff/help.txt; echo; cat checks/help.txt; echo; echo 'For students and staff:'
-
-# `make clean` covers all editions.
-clean-editions: clean
-
-# Scripts for earlier versions put these words before a check.
-idle-% logged-%: force
-	@$(MAKE) --no-print-directory $*

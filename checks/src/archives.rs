@@ -31,17 +31,3 @@ pub fn pack(files: &Tree, archive: &Path) -> Result<(), String> {
     };
     write_file(archive, compress().map_err(about(archive))?)
 }
-
-/// Reads a `.tar`.
-pub fn files_of_archive(archive: impl Read) -> io::Result<Tree> {
-    let mut files = Tree::new();
-    for entry in tar::Archive::new(archive).entries()? {
-        let mut entry = entry?;
-        if entry.header().entry_type().is_file() {
-            let mut bytes = Vec::new();
-            entry.read_to_end(&mut bytes)?;
-            files.insert(entry.path()?.into_owned(), bytes);
-        }
-    }
-    Ok(files)
-}

@@ -59,28 +59,15 @@ pub enum Command {
     ZooVerdicts,
     /// Measures which bugs lose points under the recommended policy.
     ZooGrades,
-    /// Compares how often the hunt fails with how often that of an earlier release does.
-    ZooRates,
-    /// Counts the hunt's scenarios in which each kind of message arrives after each kind of event.
-    ZooReach,
-    /// Compares the ways to order threads and messages, by running the tests on the bugs with each
-    /// way.
-    ZooSchedules,
 }
 
 /// The targets that run some steps of the checks.
-const STEP_TARGETS: [(&str, &str); 11] = [
+const STEP_TARGETS: [(&str, &str); 5] = [
     ("quick", "format clippy quick-tests"),
     ("unit-tests", "unit-tests tree-tests library-tests"),
     ("packages", "packages example"),
-    ("example", "example"),
     ("rewrite", "rewrite"),
     ("reports", "rewrite-reports"),
-    ("check-sources", "clippy rustdoc other-targets"),
-    ("check-seeds", "seeds"),
-    ("check-reference", "seeds chaos processes real-threads"),
-    ("check-handouts", "handouts"),
-    ("check-zoo", "patches selftest variations bugs"),
 ];
 
 /// A command with its arguments. Those that it does not have keep their defaults.
@@ -120,8 +107,7 @@ pub struct Arguments {
     pub histories: Option<PathBuf>,
     /// The number of seeds per test. `None` means the default.
     pub seeds: Option<NonZeroU32>,
-    /// The only tree that `check-course` checks: the last part whose solution is filled in, or the
-    /// release of an earlier solution.
+    /// The only tree that `check-course` checks: the last part whose solution is filled in.
     pub through: Option<String>,
 }
 
@@ -142,8 +128,6 @@ pub fn parse(words: &[OsString], environment: Environment) -> Result<Arguments, 
 fn arguments_of(mut call: Call) -> Result<Arguments, String> {
     ignore_those_of_others(&mut call, &course::edition().course);
     let command = take_command(&mut call)?;
-    let is_unoptimized_empty = call.is_given(settings::UNOPTIMIZED.row.name())
-        && call.get(settings::UNOPTIMIZED).is_none();
     let keep = call.is_on(settings::KEEP).then(|| String::from("--keep"));
     let seed = call.get(settings::SEED).map(|seed| format!("--seed={seed}"));
     let mut arguments = Arguments {
@@ -157,8 +141,7 @@ fn arguments_of(mut call: Call) -> Result<Arguments, String> {
         deadline: call.get(settings::DEADLINE),
         budget: call.get(settings::FOR),
         in_step: None,
-        optimized: call.is_on(settings::OPTIMIZED_CHECKS)
-            || is_unoptimized_empty && matches!(command, Command::Check | Command::CheckAll),
+        optimized: call.is_on(settings::OPTIMIZED_CHECKS),
         runner_options: keep.into_iter().chain(seed).collect(),
         runs: call.get(settings::RUNS),
         json: call.get(settings::JSON),
@@ -235,8 +218,8 @@ fn ignore_those_of_others(call: &mut Call, course: &Course) {
 }
 
 fn zoo_command(word: &str) -> Result<Command, String> {
-    const USE: &str = "use checks zoo check, correct, alarms, bugs, explain, several, hunt, rates, \
-                       verdicts, reach or schedules";
+    const USE: &str = "use checks zoo check, correct, alarms, bugs, explain, several, hunt, \
+                       verdicts or grades";
     match word {
         "check" => Ok(Command::ZooCheck),
         "correct" => Ok(Command::ZooCorrect),
@@ -247,9 +230,6 @@ fn zoo_command(word: &str) -> Result<Command, String> {
         "hunt" => Ok(Command::ZooHunt),
         "verdicts" => Ok(Command::ZooVerdicts),
         "grades" => Ok(Command::ZooGrades),
-        "rates" => Ok(Command::ZooRates),
-        "reach" => Ok(Command::ZooReach),
-        "schedules" => Ok(Command::ZooSchedules),
         "" => Err(format!("no action given: {USE}")),
         word => Err(format!("there is no action {word:?}: {USE}")),
     }

@@ -14,13 +14,10 @@ mod grades;
 mod hunt;
 mod page;
 mod plan;
-mod rates;
-mod reach;
 mod record;
 pub mod run;
 #[cfg(test)]
 mod sample;
-mod schedules;
 pub mod selftest;
 mod several;
 mod verdicts;
@@ -62,9 +59,6 @@ pub fn zoo(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
         Command::ZooHunt => hunt::hunt(&runner, arguments)?,
         Command::ZooGrades => grades::grades(&runner, arguments)?,
         Command::ZooVerdicts => verdicts::verdicts(&runner, arguments)?,
-        Command::ZooRates => rates::rates(&runner, arguments)?,
-        Command::ZooReach => reach::reach(course, arguments)?,
-        Command::ZooSchedules => schedules::schedules(&runner, arguments)?,
         Command::ZooSeveral => several::several(&runner, arguments)?,
         _ => selftest::selftest(&runner, arguments)?,
     };

@@ -229,11 +229,6 @@ impl WorkTree {
         self.succeed(self.command("make").arg("list"))
     }
 
-    /// Adapts the crates of an earlier handout to this one.
-    pub fn upgrade(&self) -> Result<(), String> {
-        self.succeed(self.command("make").args(["--silent", "upgrade"]))
-    }
-
     /// Runs tests with make, as a student does. Returns the results, and the output of make.
     /// The variables are set in the environment of the tests.
     pub fn run_make_tests(

@@ -152,14 +152,11 @@ impl GradingFolder {
         for (name, text, _) in SAMPLE_CLASS {
             scratch.write_submission(&format!("class/{name}"), text)?;
         }
-        // Grading upgrades old solutions, and must not take this file for their disk. It accepts an
-        // immutable static.
+        // Grading accepts an immutable static.
         let library = "class/correct/raft/src/lib.rs";
-        let export = "mod persister;\npub use persister::PersisterStats;\n\
-            pub static PAUSE: std::time::Duration = std::time::Duration::from_millis(5);\n";
+        let export =
+            "pub static PAUSE: std::time::Duration = std::time::Duration::from_millis(5);\n";
         write_file(&scratch.path.join(library), scratch.read(library)? + export)?;
-        let persister = scratch.path.join("class/correct/raft/src/persister.rs");
-        write_file(&persister, "pub struct PersisterStats;\n")?;
         Ok(scratch)
     }
 

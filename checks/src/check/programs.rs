@@ -139,11 +139,3 @@ pub fn cannot_start(command: &Command) -> impl FnOnce(io::Error) -> String + use
 pub fn quoted(path: &Path) -> String {
     format!("'{}'", path.display().to_string().replace('\'', r"'\''"))
 }
-
-/// Builds the program with this part's tests, and returns its path.
-pub fn optimized_test_program(part: &course::Part) -> Result<PathBuf, Problem> {
-    let mut build = cargo(&["test", "--quiet", "--no-run", "--package", &part.package]);
-    let built = build_artifacts(build.args(["--profile=optimized", "--test", &part.binary]))?;
-    let program = built.into_iter().find_map(|artifact| artifact.test_program);
-    Ok(program.ok_or_else(|| format!("{} was not built", part.binary))?)
-}

@@ -12,8 +12,8 @@ fn parsed(line: &str) -> Result<Arguments, String> {
 #[test]
 fn every_setting_has_its_recorded_effect() {
     let calls = "check,check-all,quick,sweep,bench,\
-        check-course,selftest,reached,zoo,zoo-check,zoo-correct,zoo-alarms,zoo-reach,\
-        zoo-schedules,zoo-hunt,zoo-verdicts,zoo-grades,zoo-rates,zoo-explain,zoo-several";
+        check-course,selftest,reached,zoo,zoo-check,zoo-correct,zoo-alarms,\
+        zoo-hunt,zoo-verdicts,zoo-grades,zoo-explain,zoo-several";
     effects::compare("checks/src/cli/effects.txt", calls, parse);
 }
 
@@ -44,7 +44,7 @@ fn a_line_is_read_as_written() {
         ("reached", of(Command::Reached)),
         ("reached --seeds=3", with(Command::Reached, 3)),
         ("zoo check", of(Command::ZooCheck)),
-        ("zoo correct --today", Arguments { sample: true, ..of(Command::ZooCorrect) }),
+        ("zoo correct --sample", Arguments { sample: true, ..of(Command::ZooCorrect) }),
         (
             "zoo bugs --seeds=200 votes-twice vote-forgotten",
             Arguments { names, ..with(Command::ZooBugs, 200) },

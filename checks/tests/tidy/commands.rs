@@ -6,10 +6,6 @@ use course::settings::{self, Row};
 use std::collections::BTreeSet;
 use std::process::Command;
 
-/// The help leaves out itself, and what only the scripts for earlier versions use.
-const UNLISTED: &str = "help help-all example check-sources check-seeds check-reference \
-    check-handouts check-zoo CHOICES UNOPTIMIZED";
-
 #[test]
 fn the_commands_of_the_pages_exist() {
     let sources = sources();
@@ -32,12 +28,12 @@ fn the_makefiles_and_the_help_agree_with_the_tables() {
         {
             wrong.push(format!("the makefiles and the table differ about {name}"));
         }
-        if !help.contains(&format!("make {name}")) && !UNLISTED.split(' ').any(|it| it == name) {
+        if !help.contains(&format!("make {name}")) && !name.starts_with("help") {
             wrong.push(format!("the help lacks make {name}"));
         }
     }
     let names: BTreeSet<&str> = settings::rows().map(Row::name).collect();
-    for name in names.iter().filter(|name| !UNLISTED.split(' ').any(|it| it == **name)) {
+    for name in &names {
         if !help.contains(&format!("{name}=")) {
             wrong.push(format!("the help lacks {name}"));
         }

@@ -13,7 +13,7 @@ mod values;
 
 pub(crate) use row::Inherited;
 pub use row::{Row, Setting};
-pub use values::{ExportFormat, Invalid, switch};
+pub use values::{Invalid, switch};
 
 use crate::{LogFilter, Mode, RunShare, Seeds};
 use row::{row, table};
@@ -44,7 +44,7 @@ table! { OF_TESTS:
         row("CHECK", "check=", "tests mit replays").inherited();
     JSON: PathBuf = path,
         row("JSON", "json=", "tests mit replays stress hunt merge checks").inherited();
-    RECORD: PathBuf = path, row("RECORD CHOICES", "record= choices=", "replays").inherited();
+    RECORD: PathBuf = path, row("RECORD", "record= choices=", "replays").inherited();
     OPTIMIZED: bool = switch,
         row("OPTIMIZED", "optimized=", "tests mit replays stress hunt finish watch").inherited();
     KEEP: bool = switch, row("KEEP", "keep", "tests mit replays checks").inherited();
@@ -104,7 +104,6 @@ table! { OF_OTHER_COMMANDS:
         row("FILE", "", "log picture events linear").for_words().inherited();
     FILES: Vec<OsString> = paths, row("FILES", "", "merge").for_words().inherited();
     OPEN: bool = switch, row("", "open", "picture");
-    AS: ExportFormat = export_format, row("AS", "as=", "events");
     SERVERS: Vec<String> = list, row("SERVERS", "servers=", "log").inherited();
     TOPICS: Vec<String> = list, row("TOPICS", "topics=", "log").inherited();
     CLIENT: usize = |it| number(it, "the number of a client, such as 3"),
@@ -153,8 +152,7 @@ table! { OF_STAFF:
     FULL: bool = switch, row("FULL", "full", "checks check-course").inherited();
     OPTIMIZED_CHECKS: bool = switch, row("OPTIMIZED", "optimized", "checks").inherited();
     // Without a value, this is an earlier form of `OPTIMIZED=1`.
-    UNOPTIMIZED: String = text, row("UNOPTIMIZED", "", "checks");
-    SAMPLE: bool = switch, row("", "sample today", "check-course selftest zoo");
+    SAMPLE: bool = switch, row("", "sample", "check-course selftest zoo");
     SEED_COUNT: NonZeroU32 = count, row("SEEDS", "seeds=", "seeded").inherited();
     NAMES: Vec<OsString> = words, row("NAMES", "", "patches").for_words().inherited();
     KEPT: bool = switch, row("KEPT", "kept", "zoo zoo-hunt zoo-explain zoo-several").inherited();

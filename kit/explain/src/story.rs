@@ -5,7 +5,7 @@
 //! six or so, so the rules whose rows decide a case come first.
 
 use crate::shards::{self, Chain, Wanted};
-use crate::{Detail, Evidence, Finding, Kind, Sentence, Value, sentence};
+use crate::{Detail, Evidence, Finding, Kind, Sentence, sentence};
 use course::{Cause, CauseId, CauseKind, ThreadRow, ToldStory, sorted};
 use std::collections::BTreeMap;
 use subject::Subject;

@@ -17,7 +17,7 @@ use crate::arguments::{
 };
 use crate::run::artifacts::through_latest;
 use crate::scenario_files::InvalidFile;
-use course::settings::{self, ExportFormat};
+use course::settings;
 use course::{Call, Course, Environment, MAKE, edition};
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -54,8 +54,7 @@ pub enum Command {
     Cluster(Vec<OsString>),
     MapReduce(JobArguments),
     Book,
-    Upgrade,
-    Events(PathBuf, Option<ExportFormat>),
+    Events(PathBuf),
     Log(LogArguments),
     /// Draws a run, and opens its page if asked to.
     Picture(ShownRun, bool),
@@ -166,10 +165,7 @@ fn command(call: &Call) -> Result<Command, String> {
         "next" => without_words(Command::Next),
         "list" => without_words(Command::List),
         "book" => without_words(Command::Book),
-        "upgrade" if call.is_given(settings::UPGRADED_DIR.row.name()) => {
-            Err(format!("run {MAKE} upgrade DIR=... in a newer clone or handout"))
-        }
-        "upgrade" => without_words(Command::Upgrade),
+        "upgrade" => Err(format!("run {MAKE} upgrade DIR=... in a newer clone or handout")),
         "linear" => Ok(Command::Linear(call.words.clone())),
         "cluster" | "chaos" => Ok(Command::Cluster(arguments_of_cluster(call))),
         "mapreduce" => Ok(Command::MapReduce(arguments_of_job(call))),

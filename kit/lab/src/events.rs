@@ -1,21 +1,19 @@
 //! `lab events`: summarizes a file of events and checks it against the paper's rules, as the test
-//! that wrote it did. It can also convert the file for another viewer.
+//! that wrote it did.
 
 mod verdict;
 
 use crate::exit::{CommandError, Exit};
 use crate::findings::run_in;
 use crate::report::console::Console;
-use crate::text::{printable, short, without_controls};
+use crate::text::{printable, without_controls};
 use crate::user_files;
-use course::settings::ExportFormat;
 use course::{Run, SortedMap};
 use std::fmt::Write;
 use std::path::Path;
 use trace::EventKind;
 use trace::file::{self, AnnotatedTrace, Trace};
 use verdict::Verdict;
-use viewer::{perfetto, shiviz};
 
 /// Reads the file and prints a summary. The exit code says whether the run has failed.
 pub fn events(path: &Path) -> Result<Exit, CommandError> {
@@ -35,26 +33,6 @@ pub fn events(path: &Path) -> Result<Exit, CommandError> {
         Some(_) => Exit::Undecided,
         None => Exit::Passed,
     })
-}
-
-/// Writes the events for another viewer next to the file, and explains how to open them there.
-pub fn export(path: &Path, viewer: ExportFormat) -> Result<String, CommandError> {
-    let trace = read(path)?.trace;
-    let (text, name, mark, address) = match viewer {
-        ExportFormat::Perfetto => {
-            let mark = r#"{"displayTimeUnit":"ms","traceEvents":"#;
-            (perfetto::json(&trace), "perfetto.json", mark, "https://ui.perfetto.dev")
-        }
-        ExportFormat::Shiviz => {
-            let address = "https://bestchai.bitbucket.io/shiviz/";
-            (shiviz::log(&trace), "shiviz.log", "(?<event>.*)", address)
-        }
-    };
-    let written = path.with_file_name(name);
-    user_files::write(&written, &text, mark)?;
-    let cut_off = trace.cut_off.map(|problem| format!("  {problem}\n")).unwrap_or_default();
-    let cut_off = without_controls(&cut_off);
-    Ok(format!("{}: open it at {address}\n{cut_off}", short(&written).display()))
 }
 
 fn read(path: &Path) -> Result<AnnotatedTrace, CommandError> {

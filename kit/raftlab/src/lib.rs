@@ -23,7 +23,6 @@ mod config;
 mod first_leader_filter;
 mod interceptor;
 pub mod local_cluster;
-pub mod maelstrom;
 mod members;
 mod membership_change;
 mod membership_fallback;

@@ -22,7 +22,6 @@ fn a_wrong_command_line_is_named() {
         (server, "-V", 0, "raftlab-server 20"),
         (client, "get x --y", 2, "error: invalid option '--y'"),
         (client, "put -h", 0, "Reads and writes keys"),
-        (env!("CARGO_BIN_EXE_raftlab-maelstrom"), "--nodes 0", 2, "error: --nodes and --rate"),
     ] {
         let output = Command::new(program).args(words.split(' ')).output().unwrap();
         let printed = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();

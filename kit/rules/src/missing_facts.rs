@@ -140,6 +140,11 @@ impl MissingFacts {
         self.requests.is_empty().then_some(self.latest_term)
     }
 
+    #[cfg(test)]
+    pub(crate) fn missing(&self) -> Vec<String> {
+        self.values(self.has_seen_append_entries).map(|fact| fact.to_string()).collect()
+    }
+
     /// `has_append_entries` says whether any group of the run has seen that fact.
     pub(crate) fn values(&self, has_append_entries: bool) -> impl Iterator<Item = MissingFact> {
         let lacks_heartbeats = !has_append_entries && !self.may_have_one_member;

@@ -7,7 +7,6 @@
 //!
 //! - [`RunEnding`] shows how a failed run ended: the servers, and the last events that matter.
 //! - [`Entry`] and [`Columns`] form the log in columns, one per server.
-//! - [`perfetto`] and [`shiviz`] write a trace for other viewers.
 //! - [`Picture`] turns a test into a page for the browser.
 //! - The module `words` describes an event in one line: `S4 -> S0  RequestVote t5, last entry 3
 //!   (t2)`.
@@ -22,11 +21,9 @@ pub mod entry;
 pub mod evidence;
 pub mod gaps;
 mod parting;
-pub mod perfetto;
 mod picture;
 mod shard_action;
 mod shards;
-pub mod shiviz;
 pub mod steps;
 #[cfg(test)]
 mod tests;

@@ -72,15 +72,6 @@ fn an_archive_that_cannot_be_read_spoils_only_the_labs_that_are_missing() {
 }
 
 #[test]
-fn an_error_after_an_upgrade_names_the_file_that_was_replaced() {
-    let office = Office::with(&[("ann", "TYPO"), ("ben", "TYPO")]);
-    office.write("ann/raft/src/persister.rs", "OLD_DISK");
-    office.grade("--part=2A ann ben", 0);
-    let is_named = |row: &String| row.contains("`make upgrade` replaced raft/src/persister.rs");
-    assert_eq!(office.rows().iter().map(is_named).collect::<Vec<_>>(), [true, false]);
-}
-
-#[test]
 fn a_compressed_log_spoils_nothing() {
     let office = Office::with(&[("ann", "")]);
     office.write("ann/log.txt.gz", "gz");

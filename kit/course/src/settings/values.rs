@@ -16,14 +16,6 @@ pub enum Invalid {
     Because(String),
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ExportFormat {
-    /// <https://ui.perfetto.dev>
-    Perfetto,
-    /// <https://bestchai.bitbucket.io/shiviz/>
-    Shiviz,
-}
-
 impl Invalid {
     pub(crate) fn message(&self, label: &str, value: &OsStr) -> String {
         match self {
@@ -149,13 +141,6 @@ pub(super) fn modes(value: &OsStr) -> Result<Vec<Mode>, Invalid> {
     match one_of(value, "sim os process both")?.as_str() {
         "both" => Ok(vec![Mode::Os, Mode::Sim]),
         _ => Ok(vec![parsed(value)?]),
-    }
-}
-
-pub(super) fn export_format(value: &OsStr) -> Result<ExportFormat, Invalid> {
-    match one_of(value, "perfetto shiviz")?.as_str() {
-        "perfetto" => Ok(ExportFormat::Perfetto),
-        _ => Ok(ExportFormat::Shiviz),
     }
 }
 

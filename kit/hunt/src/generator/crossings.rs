@@ -4,7 +4,6 @@
 //! Independent moves rarely do that, because most kinds of message need a situation of their own,
 //! and the next fault stops the group before the event has happened. A crossing draws the
 //! situation, the message and the events independently, and gives each the time that it needs.
-//! `make zoo-reach` counts the combinations that are reached.
 
 use super::Generator;
 use super::events::{self, cause_events, heal, pass_heartbeats};

@@ -41,9 +41,8 @@ pub fn log(call: &Call) -> Result<Command, String> {
 }
 
 pub fn events(call: &Call) -> Result<Command, String> {
-    let viewer = call.get(settings::AS);
     match file(call)? {
-        Some(file) => Ok(Command::Events(file, viewer)),
+        Some(file) => Ok(Command::Events(file)),
         None => Err("lab events needs a file, such as target/lab/latest/events.jsonl".into()),
     }
 }

@@ -23,7 +23,6 @@ use course::{
 use handout::tree::{Tree, with_crates};
 use restrictions::with_proofs_for_statics;
 use std::collections::BTreeMap;
-use std::fs;
 use std::iter;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -175,8 +174,7 @@ impl<'s> Tester<'s> {
         let sources = sources.iter().map(prove).collect();
         self.work_tree.replace(&with_crates(self.setup.handout, &sources))?;
         self.work_tree.reset_build()?;
-        self.work_tree.hand_over()?;
-        self.work_tree.upgrade()
+        self.work_tree.hand_over()
     }
 
     /// Returns the students' crates that a package depends on. The package is a test package or a
@@ -256,7 +254,7 @@ impl<'s> Tester<'s> {
             }
             (Some(Blame::Error(error)), None) => {
                 let reason = explain_compile_error(&error, &submission.manifests);
-                let reason = self.paths.hide(&reason) + &self.upgraded_files(&submission.sources);
+                let reason = self.paths.hide(&reason);
                 let output = compiler_output::for_student(&failure.errors);
                 Ok(Some(NoResults::NotCompiled { reason, output: self.paths.hide(&output) }))
             }
@@ -271,18 +269,6 @@ impl<'s> Tester<'s> {
                 Ok(Some(NoResults::Refused(reason)))
             }
         }
-    }
-
-    /// Names the sources that the upgrade has replaced, because an error may come from that.
-    fn upgraded_files(&self, sources: &Tree) -> String {
-        let is_replaced = |(path, text): &(&PathBuf, &Vec<u8>)| {
-            let present = fs::read(self.work_tree.tree.join(path));
-            present.is_ok_and(|present| present != with_proofs_for_statics(text))
-        };
-        let note = |(path, _): (&PathBuf, _)| {
-            format!("; `make upgrade` replaced {}, with anything added to it", path.display())
-        };
-        sources.iter().filter(is_replaced).map(note).collect()
     }
 
     /// Runs the tests of some parts in batches. A test that can no longer earn points is left out

@@ -14,13 +14,12 @@ type Read<C> = fn(&[OsString], &dyn Fn(&str) -> Option<OsString>) -> Result<C, S
 /// Every setting gets these values: a valid one for most, and one of another program.
 const USUAL_VALUES: [&str; 2] = ["1", "other"];
 
-const FURTHER_VALUES: &str = "ADVICE=0 ALONE=off AS=shiviz BACKEND=threads BARE=no \
-    CHECK=determinism CHOICES=src CLOCK=steady COURSE=src DEADLINE=1h DIR=src EDITION=2023 \
+const FURTHER_VALUES: &str = "ADVICE=0 ALONE=off BACKEND=threads BARE=no \
+    CHECK=determinism CLOCK=steady COURSE=src DEADLINE=1h DIR=src EDITION=2023 \
     EVENTS=0 FILE=src FILES=src FIRST=0 FOLLOW=no FOR=90s FRESH=no FULL=no GIT=no HISTORIES=src \
     KEEP=no KEEP=yes KEPT=no LATE=off LEVEL=2 LOG=raft=debug MODE=both MODE=os MODE=sim N=3 \
     NAMES=votes-twice NETWORK=reliable OPTIMIZED=0 RECORD=src REORDER=links REPORTS=0 RESUME=no \
-    RULES=required RUNS=3 SHARD=1/2 SLOW=off STEPS=book TEST=re_election_2a THROUGH=2B \
-    UNOPTIMIZED=";
+    RULES=required RUNS=3 SHARD=1/2 SLOW=off STEPS=book TEST=re_election_2a THROUGH=2B";
 
 /// Reads `TARGET NAME=value...`, with one more setting in the environment. `+` stands for a space.
 pub fn call<C>(line: &str, inherited: &str, read: Read<C>) -> Result<C, String> {
