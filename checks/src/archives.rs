@@ -7,7 +7,6 @@ use flate2::write::GzEncoder;
 use handout::tree::Tree;
 use staff::work_tree::remove;
 use std::fs::File;
-use std::io::{self, Read};
 use std::path::Path;
 
 /// Replaces a folder with the contents of a `.tar.gz`.

@@ -34,7 +34,6 @@ use crate::thread_info::with_thread_locals;
 use crate::time::Duration;
 use crate::world::{Failure, Options, World};
 
-mod any_policy;
 mod backend;
 mod choices;
 pub(crate) mod engine;
@@ -52,7 +51,6 @@ pub(crate) mod world_rules;
 
 pub use crate::limits::stacks_of_simulated_threads as max_stack_bytes;
 #[doc(hidden)]
-pub use any_policy::AnyPolicy;
 use backend::{BackendDriver, driver_for};
 pub use choices::Choices;
 pub(crate) use engine::Engine;
@@ -111,19 +109,7 @@ pub fn simulate<T: Send + 'static>(
     schedule: Schedule,
     body: impl FnOnce() -> T + Send + 'static,
 ) -> Simulated<T> {
-    simulate_with_policy(options, schedule, None, body)
-}
-
-/// Like [`simulate`]. If there is a `policy`, it replaces that of the schedule.
-#[doc(hidden)]
-pub fn simulate_with_policy<T: Send + 'static>(
-    options: Options,
-    schedule: Schedule,
-    policy: Option<AnyPolicy>,
-    body: impl FnOnce() -> T + Send + 'static,
-) -> Simulated<T> {
-    let rules = WorldRules { policy, ..WorldRules::GRADED };
-    on_new_thread(move || run_world(&World::simulated(options, schedule, rules), body))
+    on_new_thread(move || run_world(&World::simulated(options, schedule, WorldRules::GRADED), body))
 }
 
 /// Runs worlds on a separate OS thread, which has no thread-locals of the caller, and leaves none

@@ -188,13 +188,7 @@ impl Simulation {
         let schedule =
             Schedule { backend, policy, lateness, expected_points, ..Schedule::default() };
         let stack = self.stack_size.unwrap_or(stack);
-        let rules = WorldRules {
-            max_steps: Some(steps),
-            stack_bytes: stack,
-            watchdog,
-            leftovers,
-            policy: None,
-        };
+        let rules = WorldRules { max_steps: Some(steps), stack_bytes: stack, watchdog, leftovers };
         World::simulated(Options { name, seed, time_limit }, schedule, rules)
     }
 }

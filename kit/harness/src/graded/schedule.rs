@@ -4,29 +4,23 @@ use crate::run_context::RunContext;
 use crate::settings::{ALONE, current};
 use crate::slowness;
 use course::Simulation;
-use labrt::sim::{AnyPolicy, LatenessSettings, Reorder, Schedule, Simulated};
+use labrt::sim::{LatenessSettings, Reorder, Schedule, Simulated};
 
-/// Applies the settings other than [the policy](policy_of). The seed chooses the rest, but no
-/// message overtakes another unless `REORDER` asks for it. In a test beyond the course, threads may
-/// be so late that some correct solutions would miss the course's time limits.
+/// Applies the settings. The seed chooses the rest, but no message overtakes another unless
+/// `REORDER` asks for it. In a test beyond the course, threads may be so late that some correct
+/// solutions would miss the course's time limits.
 pub(super) fn schedule_of(simulation: &Simulation) -> Schedule {
     let (expected_points, severe) =
         current().map_or((0, false), |it| (it.usual.points, it.is_beyond_course));
     let lateness = Some(LatenessSettings { kind: None, severe });
     let mut schedule = Schedule { expected_points, lateness, ..Schedule::default() };
     for (name, value) in simulation.iter() {
-        let is_policy = AnyPolicy::from_setting(name, value).is_some();
-        if !is_policy && ![slowness::SETTING, ALONE].contains(&name) {
+        if ![slowness::SETTING, ALONE].contains(&name) {
             let known = schedule.set(name, value);
             known.unwrap_or_else(|| panic!("labrt does not know {name}={value}"));
         }
     }
     schedule
-}
-
-/// Returns the policy that the settings select. If they select none, the seed does.
-pub(super) fn policy_of(simulation: &Simulation) -> Option<AnyPolicy> {
-    simulation.iter().find_map(|(name, value)| AnyPolicy::from_setting(name, value))
 }
 
 /// A new context for a run with these settings.
@@ -37,13 +31,8 @@ pub(super) fn context_of(simulation: &Simulation) -> RunContext {
 
 /// The policy, the lateness and the order of messages (unless it is off), as settings: `PREEMPT=0.3
 /// LATE=off REORDER=links`.
-pub(super) fn describe_schedule<T>(
-    simulated: &Simulated<T>,
-    chosen: Option<AnyPolicy>,
-    reorder: Reorder,
-) -> String {
-    let policy = chosen.map_or(simulated.policy.to_string(), |policy| policy.to_string());
-    let words = format!("{policy} LATE={}", simulated.lateness);
+pub(super) fn describe_schedule<T>(simulated: &Simulated<T>, reorder: Reorder) -> String {
+    let words = format!("{} LATE={}", simulated.policy, simulated.lateness);
     if reorder == Reorder::Off { words } else { format!("{words} REORDER={reorder}") }
 }
 
@@ -61,11 +50,11 @@ mod tests {
             let values = values.flat_map(|word| setting.read::<String>(word.as_ref()));
             for value in values.filter(|value| !value.is_empty()) {
                 let simulation = Simulation::default().with(setting.name(), &value);
-                let Schedule { lateness, reorder, .. } = schedule_of(&simulation);
+                let Schedule { policy, lateness, reorder, .. } = schedule_of(&simulation);
                 let printed = match setting.name() {
                     "LATE" => lateness.and_then(|it| it.kind).map(|kind| format!("LATE={kind}")),
                     "REORDER" => Some(format!("REORDER={reorder}")),
-                    _ => policy_of(&simulation).map(|policy| policy.to_string()),
+                    _ => policy.map(|policy| policy.to_string()),
                 };
                 let expected = format!("{}={value}", setting.name());
                 assert!(printed.is_none_or(|printed| printed == expected), "{expected}");
@@ -78,6 +67,6 @@ mod tests {
         let drawn = schedule_of(&Simulation::default());
         assert_eq!(drawn.lateness, Some(LatenessSettings { kind: None, severe: false }));
         assert_eq!(drawn.reorder, Reorder::Off);
-        assert_eq!(policy_of(&Simulation::default()), None);
+        assert_eq!(drawn.policy, None);
     }
 }

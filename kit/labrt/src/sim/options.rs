@@ -3,7 +3,6 @@
 use std::fmt;
 use std::io::Write;
 
-use super::any_policy::AnyPolicy;
 use super::script::Replay;
 
 /// What carries the simulated threads.
@@ -19,6 +18,7 @@ pub enum Backend {
 
 /// How the scheduler chooses the next thread.
 #[derive(Debug, Clone, Copy, PartialEq)]
+#[non_exhaustive]
 pub enum Policy {
     /// At every scheduling point another thread may run, with this probability.
     Random {
@@ -40,6 +40,33 @@ pub enum Policy {
         /// One object in this many is of interest; with 1, all are.
         one_in: u32,
     },
+}
+
+impl Policy {
+    /// Returns the policy that a setting selects, if the name and the value are valid.
+    fn from_setting(name: &str, value: &str) -> Option<Policy> {
+        let number = || value.parse().ok().filter(|number| *number > 0);
+        let probability = || value.parse().ok().filter(|it| (0.0..=1.0).contains(it));
+        match (name, value) {
+            ("PREEMPT", _) => Some(Policy::Random { preemption: probability()? }),
+            ("PCT", _) => Some(Policy::Pct { depth: number()? }),
+            ("POS", "1") => Some(Policy::Pos),
+            ("SURW", _) => Some(Policy::Surw { one_in: number()? }),
+            _ => None,
+        }
+    }
+}
+
+/// Prints the policy as a setting: `PREEMPT=0.3`.
+impl fmt::Display for Policy {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Policy::Random { preemption } => write!(f, "PREEMPT={preemption}"),
+            Policy::Pct { depth } => write!(f, "PCT={depth}"),
+            Policy::Pos => f.write_str("POS=1"),
+            Policy::Surw { one_in } => write!(f, "SURW={one_in}"),
+        }
+    }
 }
 
 /// How a simulated world's network delivers messages that are in flight at the same time.
@@ -104,13 +131,6 @@ fn name_of<T: PartialEq>(names: &[(&'static str, T)], value: &T) -> &'static str
     names.iter().find(|(_, known)| known == value).map_or("", |(name, _)| name)
 }
 
-/// Prints the policy as a setting: `PREEMPT=0.3`.
-impl fmt::Display for Policy {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        AnyPolicy::of(*self).fmt(f)
-    }
-}
-
 impl fmt::Display for Reorder {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(name_of(&REORDER_NAMES, self))
@@ -165,7 +185,7 @@ impl Schedule {
             ("REORDER", _) => self.reorder = value_named(&REORDER_NAMES, value)?,
             ("NETWORK", "reliable") => self.reliable_network = true,
             ("CLOCK", "steady") => self.steady_clock = true,
-            _ => self.policy = Some(AnyPolicy::from_setting(name, value)?.to_public()?),
+            _ => self.policy = Some(Policy::from_setting(name, value)?),
         }
         Some(())
     }

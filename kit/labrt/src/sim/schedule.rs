@@ -1,6 +1,5 @@
 //! The scheduler: which thread runs next, chosen from the seed by a policy.
 
-use super::any_policy::AnyPolicy;
 use super::options::Policy;
 use super::trace::{ObjectNumber, Op};
 use crate::seed::mix;
@@ -67,7 +66,7 @@ pub(super) struct SchedulerEntry {
 /// Chooses threads. Its choices depend only on its own random stream.
 pub(super) struct Scheduler {
     rng: SplitMix,
-    policy: AnyPolicy,
+    policy: Policy,
     /// `preemption`, scaled to the range of 64-bit numbers.
     preemption_threshold: u64,
     /// The points at which PCT lowers the running thread's priority, in reverse order.
@@ -83,7 +82,7 @@ pub(super) struct Scheduler {
 }
 
 impl Scheduler {
-    pub(super) fn new(seed: u64, policy: Option<AnyPolicy>, expected_points: u64) -> Scheduler {
+    pub(super) fn new(seed: u64, policy: Option<Policy>, expected_points: u64) -> Scheduler {
         let mut rng = SplitMix::new(seed, "schedule");
         let drawn = Scheduler::draw_policy(&mut rng);
         let policy = policy.unwrap_or(drawn);
@@ -92,13 +91,13 @@ impl Scheduler {
         let (mut changes, mut threshold, mut one_in) = (Vec::new(), 0, 1);
         match policy {
             // The conversion saturates, so a probability of 1 becomes the largest number.
-            AnyPolicy::Random { preemption } => threshold = (preemption * u64::MAX as f64) as u64,
-            AnyPolicy::Pct { depth } => {
+            Policy::Random { preemption } => threshold = (preemption * u64::MAX as f64) as u64,
+            Policy::Pct { depth } => {
                 changes.extend((1..depth).map(|_| rng.below(length) as u64));
                 changes.sort_unstable_by(|a, b| b.cmp(a));
             }
-            AnyPolicy::Pos => {}
-            AnyPolicy::Surw { one_in: so_many } => one_in = so_many,
+            Policy::Pos => {}
+            Policy::Surw { one_in: so_many } => one_in = so_many,
         }
         let (lowest, walk) = (Priority::MAX / 2, UniformWalk::new(rng.seed, one_in));
         Scheduler {
@@ -115,30 +114,30 @@ impl Scheduler {
 
     /// Mostly high probabilities, because preempting at unexpected points finds bugs. One seed in
     /// five runs under PCT, which finds bugs that need one thread to be held back for a long time.
-    fn draw_policy(rng: &mut SplitMix) -> AnyPolicy {
+    fn draw_policy(rng: &mut SplitMix) -> Policy {
         const PREEMPTION: [f64; 8] = [0.02, 0.1, 0.3, 0.3, 0.6, 0.6, 1.0, 1.0];
         if rng.below(5) == 0 {
-            AnyPolicy::Pct { depth: 1 + rng.below(3) as u32 }
+            Policy::Pct { depth: 1 + rng.below(3) as u32 }
         } else {
-            AnyPolicy::Random { preemption: PREEMPTION[rng.below(PREEMPTION.len())] }
+            Policy::Random { preemption: PREEMPTION[rng.below(PREEMPTION.len())] }
         }
     }
 
     /// The policy for [`Simulated`](super::Simulated). One that [`Policy`] lacks appears as random.
     pub(super) fn policy(&self) -> Policy {
-        self.policy.to_public().unwrap_or(Policy::Random { preemption: 1.0 })
+        self.policy
     }
 
     /// The priority of a new thread. Under PCT, it is random, but higher than that of any thread
     /// that has stepped back.
     pub(super) fn new_entry(&mut self, info: &ThreadInfo) -> SchedulerEntry {
         let priority = match self.policy {
-            AnyPolicy::Random { .. } | AnyPolicy::Surw { .. } => 0,
-            AnyPolicy::Pct { .. } => self.draw_priority(),
-            AnyPolicy::Pos => HIGHEST_PRIORITY,
+            Policy::Random { .. } | Policy::Surw { .. } => 0,
+            Policy::Pct { .. } => self.draw_priority(),
+            Policy::Pos => HIGHEST_PRIORITY,
         };
         let burst = match self.policy {
-            AnyPolicy::Surw { .. } => self.walk.first_burst(&info.name.root),
+            Policy::Surw { .. } => self.walk.first_burst(&info.name.root),
             _ => Burst::default(),
         };
         SchedulerEntry { priority, next_operation: Operation::THREAD_START, burst }
@@ -157,7 +156,7 @@ impl Scheduler {
     /// Does the policy choose by the threads' next operations?
     #[inline(always)]
     pub(super) fn looks_ahead(&self) -> bool {
-        matches!(self.policy, AnyPolicy::Pos | AnyPolicy::Surw { .. })
+        matches!(self.policy, Policy::Pos | Policy::Surw { .. })
     }
 
     /// Called when the running thread has reached this operation, on this source line, if the
@@ -171,16 +170,16 @@ impl Scheduler {
     ) {
         entry.next_operation = next;
         match self.policy {
-            AnyPolicy::Random { .. } | AnyPolicy::Pct { .. } => {}
-            AnyPolicy::Pos => entry.priority = self.priority_of(next),
-            AnyPolicy::Surw { .. } => self.walk.announce_operation(&mut entry.burst, next, site),
+            Policy::Random { .. } | Policy::Pct { .. } => {}
+            Policy::Pos => entry.priority = self.priority_of(next),
+            Policy::Surw { .. } => self.walk.announce_operation(&mut entry.burst, next, site),
         }
     }
 
     /// Called when the running thread starts to wait, in the middle of its operation.
     #[inline]
     pub(super) fn on_wait(&mut self, entry: &mut SchedulerEntry) {
-        if matches!(self.policy, AnyPolicy::Surw { .. }) && !entry.next_operation.acquires_lock() {
+        if matches!(self.policy, Policy::Surw { .. }) && !entry.next_operation.acquires_lock() {
             self.walk.on_wait(&mut entry.burst, entry.next_operation);
         }
     }
@@ -192,7 +191,7 @@ impl Scheduler {
         mutex: ObjectNumber,
     ) {
         entry.next_operation = Operation::on(Op::Lock, mutex);
-        if matches!(self.policy, AnyPolicy::Surw { .. }) {
+        if matches!(self.policy, Policy::Surw { .. }) {
             self.walk.on_wait(&mut entry.burst, entry.next_operation);
         }
     }
@@ -202,15 +201,15 @@ impl Scheduler {
     #[inline]
     pub(super) fn on_wake(&mut self, entry: &mut SchedulerEntry) {
         match self.policy {
-            AnyPolicy::Random { .. } | AnyPolicy::Pct { .. } => {}
-            AnyPolicy::Pos => entry.priority = self.priority_of(entry.next_operation),
-            AnyPolicy::Surw { .. } => self.walk.clear_intended_thread(),
+            Policy::Random { .. } | Policy::Pct { .. } => {}
+            Policy::Pos => entry.priority = self.priority_of(entry.next_operation),
+            Policy::Surw { .. } => self.walk.clear_intended_thread(),
         }
     }
 
     /// Called when a thread has ended.
     pub(super) fn on_thread_end(&mut self, entry: &mut SchedulerEntry) {
-        if matches!(self.policy, AnyPolicy::Surw { .. }) {
+        if matches!(self.policy, Policy::Surw { .. }) {
             self.walk.end_burst(&mut entry.burst);
         }
     }
@@ -221,14 +220,14 @@ impl Scheduler {
         self.contended_points += 1;
         let impatient = self.contended_points > STARVATION_LIMIT;
         match self.policy {
-            AnyPolicy::Random { .. } => {
+            Policy::Random { .. } => {
                 if impatient {
                     self.contended_points = 0;
                 }
                 impatient
                     || self.preemption_threshold > 0 && self.rng.next() <= self.preemption_threshold
             }
-            AnyPolicy::Pct { .. } => {
+            Policy::Pct { .. } => {
                 if self.priority_change_points.pop_if(|change| *change <= point).is_some()
                     || impatient
                 {
@@ -236,7 +235,7 @@ impl Scheduler {
                 }
                 true
             }
-            AnyPolicy::Pos | AnyPolicy::Surw { .. } => {
+            Policy::Pos | Policy::Surw { .. } => {
                 if impatient {
                     self.contended_points = 0;
                     self.is_overruled = true;
@@ -258,9 +257,9 @@ impl Scheduler {
     #[inline]
     pub(super) fn choose(&mut self, runnable: &[u32], threads: &mut [SchedulerEntry]) -> usize {
         match self.policy {
-            AnyPolicy::Random { .. } => self.choose_below(runnable.len()),
-            AnyPolicy::Pct { .. } => index_of_highest_priority(runnable, threads),
-            AnyPolicy::Pos => {
+            Policy::Random { .. } => self.choose_below(runnable.len()),
+            Policy::Pct { .. } => index_of_highest_priority(runnable, threads),
+            Policy::Pos => {
                 let overdue = std::mem::take(&mut self.is_overruled);
                 let chosen = if overdue {
                     self.choose_below(runnable.len())
@@ -270,10 +269,10 @@ impl Scheduler {
                 self.redraw_conflicting_priorities(chosen, runnable, threads);
                 chosen
             }
-            AnyPolicy::Surw { .. } if std::mem::take(&mut self.is_overruled) => {
+            Policy::Surw { .. } if std::mem::take(&mut self.is_overruled) => {
                 self.choose_below(runnable.len())
             }
-            AnyPolicy::Surw { .. } => self.walk.choose(runnable, threads, &mut self.rng),
+            Policy::Surw { .. } => self.walk.choose(runnable, threads, &mut self.rng),
         }
     }
 

@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use super::any_policy::AnyPolicy;
 use crate::limits::STACK_BYTES;
 
 /// What a world allows its threads, and how it ends them.
@@ -16,8 +15,6 @@ pub(crate) struct WorldRules {
     /// How long a thread may run between two scheduling points, if not the watchdog's default.
     pub(crate) watchdog: Option<Duration>,
     pub(crate) leftovers: LeftoverThreads,
-    /// Takes precedence over the policy of the schedule.
-    pub(crate) policy: Option<AnyPolicy>,
 }
 
 /// What becomes of the threads that are alive when a world ends.
@@ -37,7 +34,6 @@ impl WorldRules {
         stack_bytes: STACK_BYTES,
         watchdog: None,
         leftovers: LeftoverThreads::Unwind,
-        policy: None,
     };
 
     /// Does the world run any program, whose threads work for no server?

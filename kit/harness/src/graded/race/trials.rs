@@ -2,12 +2,12 @@
 
 use super::gaps::{self, Gap};
 use crate::accesses::{Access, Accesses};
-use crate::graded::schedule::{context_of, policy_of, schedule_of};
+use crate::graded::schedule::{context_of, schedule_of};
 use crate::graded::test::Test;
 use crate::run_context::RunContext;
 use course::{SortedSet, TestRequest};
 use labrt::record::Mutex;
-use labrt::sim::{Choices, OnDivergence, Replay, Schedule, simulate_with_policy};
+use labrt::sim::{Choices, OnDivergence, Replay, Schedule, simulate};
 use labrt::time::Duration;
 use labrt::watch::{Experiment, set_experiment};
 use labrt::world::{FailureKind, Options};
@@ -175,7 +175,7 @@ impl Trials<'_> {
         let scenario = self.test.scenario.clone();
         set_experiment(experiment);
         let body = context.attach_to(move || scenario());
-        let ended = simulate_with_policy(options, schedule, policy_of(simulation), body);
+        let ended = simulate(options, schedule, body);
         self.points_left = self.points_left.saturating_sub(POINTS_PER_RUN + ended.points);
 
         let is_shortened = time_limit < self.test.limits.time;

@@ -6,12 +6,12 @@ use super::{
 };
 use crate::failing;
 use crate::graded::ScenarioResult;
-use crate::graded::schedule::{context_of, policy_of, schedule_of};
+use crate::graded::schedule::{context_of, schedule_of};
 use crate::graded::test::Test;
 use crate::run_context::RunContext;
 use course::{Cause, ChoicesFile, ChoicesHeader, RunSize, ShrinkResult, TestRequest};
 use labrt::record::Mutex;
-use labrt::sim::{Choices, OnDivergence, Replay, Schedule, Simulated, simulate_with_policy};
+use labrt::sim::{Choices, OnDivergence, Replay, Schedule, Simulated, simulate};
 use labrt::time::{Duration, Instant};
 use labrt::world::{Failure, FailureKind, Options};
 use std::fs;
@@ -133,7 +133,7 @@ impl Search<'_> {
         let context = context_of(&trial.simulation);
         let context = Arc::new(RunContext { milestones: Some(milestones.clone()), ..context });
         let body = context.attach_to(move || scenario());
-        let ended = simulate_with_policy(options, schedule, policy_of(&trial.simulation), body);
+        let ended = simulate(options, schedule, body);
         self.points_spent += POINTS_PER_RUN + ended.points;
         self.milestones = mem::take(&mut *milestones.lock());
         let result = context.result_of(ended.result);
