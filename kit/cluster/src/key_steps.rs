@@ -1,7 +1,7 @@
 //! The steps of a hunt in which clients read and write keys.
 
 use crate::{Client, element};
-use hunt::scenario::{AnyStep, KeyOperation, Number, Script, Times};
+use hunt::scenario::{KeyOperation, Number, Scenario, Step, Times};
 use std::collections::BTreeSet;
 
 /// Turns steps into the work of clients. Every write has its own value, so the history shows which
@@ -17,8 +17,8 @@ pub struct KeySteps {
 
 impl KeySteps {
     /// Chooses the kind of values that this scenario asks for.
-    pub fn of(scenario: &Script) -> KeySteps {
-        let uses_letters = scenario.steps.contains(&AnyStep::Letters {});
+    pub fn of(scenario: &Scenario) -> KeySteps {
+        let uses_letters = scenario.steps.contains(&Step::Letters {});
         KeySteps { uses_letters, ..KeySteps::default() }
     }
 

@@ -6,7 +6,7 @@ use crate::kept_runs;
 use crate::run::artifacts::{RUNNING_PREFIX, cannot_write};
 use crate::text::{printable, short};
 use course::{Course, MAKE, SortedMap, SortedSet, edition, our_part, sorted};
-use scenario::{Part, Script};
+use scenario::{Part, Scenario};
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
@@ -244,12 +244,12 @@ fn hides_part(name: &str) -> bool {
 }
 
 /// Reads a scenario. The error fits after the file's path and a colon.
-pub fn read(file: &Path) -> Result<Script, String> {
+pub fn read(file: &Path) -> Result<Scenario, String> {
     let bytes = read_start(file).map_err(|error| format!(" {error}"))?;
     if bytes.len() as u64 > MAX_FILE_BYTES {
         return Err(format!(" the file has more than {MAX_FILE_BYTES} bytes; shorten it"));
     }
-    PARTS.read_script(&edition().adopt_scenario(file, bytes)).map_err(|error| error.to_string())
+    PARTS.read(&edition().adopt_scenario(file, bytes)).map_err(|error| error.to_string())
 }
 
 fn read_start(file: &Path) -> io::Result<Vec<u8>> {

@@ -1,6 +1,6 @@
 //! Checks that a part can play the steps of a scenario, and that they stay within its limits.
 
-use crate::{Action, AnyStep, Feature, GroupName, Party, Role, Scenario, Script, Servers, Step};
+use crate::{Action, Feature, GroupName, Party, Role, Scenario, Servers, Step};
 
 /// With more commands, the slowest correct leader could not catch up within a test's time.
 const MAX_COMMANDS: u32 = 200;
@@ -29,32 +29,21 @@ pub(crate) struct Totals {
 
 impl Totals {
     /// Checks the next step of a scenario, and adds it.
-    pub(crate) fn add_next(&mut self, scenario: &Script) -> Result<(), String> {
+    pub(crate) fn add_next(&mut self, scenario: &Scenario) -> Result<(), String> {
         let step = &scenario.steps[self.steps];
-        if step.as_step().is_some_and(Step::starts_servers) != (self.steps == 0) {
+        if step.starts_servers() != (self.steps == 0) {
             return Err(String::from("the first action must start the servers, and no other may"));
         }
         self.steps += 1;
-        match step {
-            AnyStep::Step(step) => scenario.opening().check_step(step)?,
-            AnyStep::KillController {} if scenario.part.has_deaths() => {}
-            AnyStep::Repeat { .. } if scenario.part.servers != Some(1) => {}
-            AnyStep::PauseInGaps { .. } => {}
-            AnyStep::CoarseClock {} if scenario.part.has_clients() => {}
-            AnyStep::Letters {}
-                if scenario.part.has(Feature::Keys) && !scenario.part.is_versioned() => {}
-            _ => {
-                return Err(format!("part {} cannot play the action `{step}`", scenario.part.name));
-            }
-        }
+        scenario.check_step(step)?;
         // Changes count as several commands only if groups have to follow them.
         self.commands += match step.feature() {
             Some(Feature::Configurations) if !scenario.part.has(Feature::Groups) => 1,
             _ => step.entry_count(),
         };
         match step {
-            AnyStep::Step(Step::Settle {}) => self.commands_with_large = None,
-            AnyStep::Step(Step::GiveLarge { commands, size, .. }) => {
+            Step::Settle {} => self.commands_with_large = None,
+            Step::GiveLarge { commands, size, .. } => {
                 self.large_bytes += commands.0 * size.0;
                 self.commands_with_large.get_or_insert(0);
             }
@@ -86,18 +75,11 @@ impl Totals {
     }
 }
 
-impl Script {
+impl Scenario {
     /// Whether the part can play all steps.
     pub fn is_playable(&self) -> bool {
         let mut totals = Totals::default();
         !self.steps.is_empty() && self.steps.iter().all(|_| totals.add_next(self).is_ok())
-    }
-}
-
-impl Scenario {
-    /// Whether the part can play all steps.
-    pub fn is_playable(&self) -> bool {
-        Script::from(self.clone()).is_playable()
     }
 
     fn check_step(&self, step: &Step) -> Result<(), String> {
@@ -110,7 +92,7 @@ impl Scenario {
             let needed = Servers(needed as u32);
             return Err(format!("part {} needs {needed}, not {servers}", part.name));
         }
-        if part.is_versioned() {
+        if part.has(Feature::Versions) {
             check_versioned(step)?;
         }
         let [GroupName(first), .., GroupName(last_real)] = part.groups();
@@ -146,10 +128,17 @@ impl Scenario {
             Party::Group(_) => self.part.has(Feature::Groups),
             Party::Anyone | Party::Server(_) => true,
         };
-        let needs_clients = matches!(step, Step::Confine { .. } | Step::WaitForClients {});
-        step.feature().is_none_or(|feature| self.part.has(feature))
+        let fits_part = match step {
+            Step::Confine { .. } | Step::WaitForClients {} | Step::CoarseClock {} => {
+                self.part.has_clients()
+            }
+            Step::Repeat { .. } => self.part.servers != Some(1),
+            Step::Letters {} => !self.part.has(Feature::Versions),
+            _ => true,
+        };
+        fits_part
+            && step.feature().is_none_or(|feature| self.part.has(feature))
             && step.parties().into_iter().all(exists)
-            && (!needs_clients || self.part.has_clients())
     }
 }
 

@@ -5,10 +5,11 @@
 pub(crate) mod comments;
 pub(crate) mod lines;
 pub(crate) mod pasted;
+mod version_1;
 
 use crate::check::Totals;
 use crate::edition::DEFAULT_EDITION;
-use crate::{AnyStep, Edition, Part, Scenario, Script};
+use crate::{Edition, Part, Scenario, Step};
 use lines::Line;
 use std::fmt;
 use std::str::FromStr;
@@ -41,13 +42,6 @@ impl std::error::Error for LineError {}
 
 impl fmt::Display for Scenario {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(formatter, "{}\npart {}", first_line(1, self.part.edition), self.part.name)?;
-        self.steps.iter().try_for_each(|step| writeln!(formatter, "{step}"))
-    }
-}
-
-impl fmt::Display for Script {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let first_line = first_line(self.version(), self.part.edition);
         writeln!(formatter, "{first_line}\npart {}", self.part.name)?;
         self.steps.iter().try_for_each(|step| writeln!(formatter, "{step}"))
@@ -58,7 +52,7 @@ impl FromStr for Scenario {
     type Err = LineError;
 
     fn from_str(text: &str) -> Result<Scenario, LineError> {
-        in_version_1(&Edition::built_in().parse(text)?)
+        Edition::built_in().parse(text)
     }
 }
 
@@ -78,7 +72,7 @@ impl Scenario {
 }
 
 impl Edition {
-    fn parse(&self, text: &str) -> Result<Script, LineError> {
+    fn parse(&self, text: &str) -> Result<Scenario, LineError> {
         let (mut lines, end) = lines::split(text);
         if let Some((heading, _)) = find_heading(&lines) {
             lines = pasted::with_letters(lines, heading);
@@ -102,7 +96,7 @@ impl Edition {
                 (version, part, &lines[2..])
             }
         };
-        let mut scenario = Script { part, steps: Vec::new() };
+        let mut scenario = Scenario { part, steps: Vec::new() };
         let mut totals = Totals::default();
         for line in steps.iter().chain(steps.is_empty().then_some(&missing)) {
             scenario.steps.push(line.read(|line| read_step_in(version, part, line))?);
@@ -117,16 +111,8 @@ impl Edition {
     ///
     /// # Errors
     /// If a line is invalid.
-    pub fn read_script(&self, bytes: &[u8]) -> Result<Script, LineError> {
-        self.parse(&lines::decode(bytes))
-    }
-
-    /// Like [`Edition::read_script`], for programs that know only the steps of version 1.
-    ///
-    /// # Errors
-    /// If a line is invalid, or if version 1 cannot express its step.
     pub fn read(&self, bytes: &[u8]) -> Result<Scenario, LineError> {
-        in_version_1(&self.read_script(bytes)?)
+        self.parse(&lines::decode(bytes))
     }
 
     /// Whether a file begins like a scenario, even if it is invalid.
@@ -162,13 +148,6 @@ impl Line {
 /// Returns the index of the heading of a pasted scenario, and the name of its part.
 fn find_heading(lines: &[Line]) -> Option<(usize, String)> {
     lines.iter().enumerate().find_map(|(index, line)| Some((index, pasted::part_in_heading(line)?)))
-}
-
-fn in_version_1(script: &Script) -> Result<Scenario, LineError> {
-    Scenario::try_from(script).map_err(|step| LineError {
-        line: 1,
-        problem: format!("this program reads version 1, which cannot express `{step}`"),
-    })
 }
 
 fn first_line(version: u32, edition: &str) -> String {
@@ -219,21 +198,21 @@ fn read_part(name: &str, edition: &Edition) -> Result<Part, String> {
 }
 
 /// Reads a step with the meaning that it has in this version.
-fn read_step_in(version: u32, part: Part, line: &Line) -> Result<AnyStep, String> {
-    match read_step(&line.numbered_words().1)? {
-        step if version > 1 => Ok(step),
-        AnyStep::Step(step) => Ok(AnyStep::from_version_1(step, part)),
-        step => Err(format!(
-            "version 1 has no action `{step}`: begin the file with `{}`",
-            first_line(2, part.edition)
-        )),
+fn read_step_in(version: u32, part: Part, line: &Line) -> Result<Step, String> {
+    let step = read_step(&line.numbered_words().1)?;
+    if version > 1 {
+        return Ok(step);
     }
+    version_1::meaning(&step, part).ok_or_else(|| {
+        let line = first_line(2, part.edition);
+        format!("version 1 has no action `{step}`: begin the file with `{line}`")
+    })
 }
 
 /// Reads a step. The error names the first word that fits no step, and what would fit there.
-fn read_step(words: &[&str]) -> Result<AnyStep, String> {
+fn read_step(words: &[&str]) -> Result<Step, String> {
     let mut mismatches = Vec::new();
-    for reading in AnyStep::readings(words) {
+    for reading in Step::readings(words) {
         match reading {
             Ok(step) => return Ok(step),
             Err(mismatch) => mismatches.push(mismatch),

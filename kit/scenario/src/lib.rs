@@ -10,27 +10,21 @@
 //! assert_eq!(scenario.to_string(), text);
 //! ```
 //!
-//! [`Scenario`] and [`Step`] are version 1 of the language, and never change. [`Script`] and
-//! [`AnyStep`] contain them, and may grow.
-//!
 //! This crate runs nothing. `hunt` generates scenarios and plays them, and `lab` shrinks and keeps
 //! them.
 
 #![forbid(unsafe_code)]
 
-mod any_step;
 mod argument;
 mod built_in;
 mod check;
 mod edition;
 mod file;
 mod part;
-mod script;
 mod shrink;
 mod step;
 mod table;
 
-pub use any_step::AnyStep;
 pub use argument::{
     Action, Bytes, Client, Commands, CrashPoint, GroupName, KeyOperation, List, Message, Number,
     Outage, Party, Percent, Role, Selection, Servers, Span, Subject, Times,
@@ -43,8 +37,7 @@ pub use file::lines::decode;
 pub use file::pasted::with_servers;
 pub use file::{FILE_NAME, LineError};
 pub use part::{Feature, Part};
-pub use script::Script;
-pub use shrink::{Trial, shrink};
+pub use shrink::Trial;
 pub use step::Step;
 
 // Cargo compiles this crate again if another tree has built it (.cargo/config.toml).

@@ -22,9 +22,13 @@ pub enum Feature {
     Configurations,
     /// There are several groups of servers.
     Groups,
+    /// Writes have versions instead of request numbers, and a controller is a client.
+    Versions,
+    /// A scenario may kill that controller.
+    Deaths,
 }
 
-/// The word of each feature, in their order, and then the words that are not features.
+/// The word of each feature, in their order.
 const WORDS: [&str; 11] = [
     "Commands",
     "RawCommands",
@@ -39,10 +43,6 @@ const WORDS: [&str; 11] = [
     "Deaths",
 ];
 
-/// The positions of those words. Programs may match [`Feature`] in full, so it cannot grow.
-const VERSIONS: usize = 9;
-const DEATHS: usize = 10;
-
 /// A part of the course in one edition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Part {
@@ -55,9 +55,7 @@ pub struct Part {
 }
 
 impl Part {
-    /// Creates a part from its row in the table of the course. Each word is a [`Feature`], or
-    /// `Versions`: writes have versions instead of request numbers, and a controller is a client.
-    /// With `Deaths`, a scenario may kill that controller.
+    /// Creates a part from its row in the table of the course. Each word is a [`Feature`].
     ///
     /// # Panics
     /// If a word is unknown.
@@ -88,17 +86,9 @@ impl Part {
         self.has_word[feature as usize]
     }
 
-    pub(crate) fn is_versioned(self) -> bool {
-        self.has_word[VERSIONS]
-    }
-
-    pub(crate) fn has_deaths(self) -> bool {
-        self.has_word[DEATHS]
-    }
-
     /// The groups that have servers if the part has several.
     pub fn groups(self) -> [GroupName; 3] {
-        GroupName::first_three(self.is_versioned())
+        GroupName::first_three(self.has(Feature::Versions))
     }
 
     /// Whether the part tests Raft by itself, with members that never change.

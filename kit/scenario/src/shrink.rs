@@ -9,8 +9,9 @@
 //! Most of the work goes into scenarios that no longer fail. So a round has fewer seeds while the
 //! best scenario fails often, and no scenario is rejected twice.
 
-use crate::{Feature, Role, Scenario, Script};
+use crate::{Feature, Role, Scenario};
 use std::collections::BTreeSet;
+use std::mem::discriminant;
 use std::ops::{Range, RangeInclusive};
 
 /// How many new seeds a changed scenario gets to fail a round.
@@ -37,26 +38,14 @@ pub enum Trial {
     Stopped,
 }
 
-/// Like [`Script::shrink`], for a scenario of version 1.
-pub fn shrink(
-    scenario: Scenario,
-    seed: u64,
-    mut play: impl FnMut(&Scenario, Range<u64>) -> Trial,
-) -> (Scenario, u64) {
-    let (best, seed) = Script::from(scenario).shrink(seed, |script, seeds| {
-        Scenario::try_from(script).map_or(Trial::Survived, |scenario| play(&scenario, seeds))
-    });
-    (Scenario::try_from(&best).expect("only scenarios of version 1 have failed"), seed)
-}
-
-impl Script {
+impl Scenario {
     /// Shrinks a scenario that fails with `seed`. `play` runs a scenario with the given seeds until
     /// one fails in the same way. Returns the smallest scenario found, and a seed that fails it.
     pub fn shrink(
         self,
         seed: u64,
-        play: impl FnMut(&Script, Range<u64>) -> Trial,
-    ) -> (Script, u64) {
+        play: impl FnMut(&Scenario, Range<u64>) -> Trial,
+    ) -> (Scenario, u64) {
         let has_groups = self.part.has(Feature::Groups);
         let mut search = Search {
             max_rounds: if has_groups { MAX_ROUNDS_WITH_GROUPS } else { MAX_ROUNDS },
@@ -76,7 +65,7 @@ impl Script {
 
 struct Search<P> {
     max_rounds: u32,
-    best: Script,
+    best: Scenario,
     /// A seed with which `best` fails.
     seed: u64,
     next_seed: u64,
@@ -97,7 +86,7 @@ struct Rounds {
     last_failing_seed: Option<u64>,
 }
 
-impl<P: FnMut(&Script, Range<u64>) -> Trial> Search<P> {
+impl<P: FnMut(&Scenario, Range<u64>) -> Trial> Search<P> {
     fn run(&mut self) -> Option<()> {
         let rounds = self.play_rounds(&self.best.clone())?;
         self.adopt_rounds(&rounds);
@@ -144,7 +133,7 @@ impl<P: FnMut(&Script, Range<u64>) -> Trial> Search<P> {
     fn remove_kinds_of_steps(&mut self) -> Option<()> {
         for kind in self.best.steps.clone() {
             let mut shorter = self.best.clone();
-            shorter.steps.retain(|step| !step.has_kind_of(&kind));
+            shorter.steps.retain(|step| discriminant(step) != discriminant(&kind));
             if shorter.steps.len() <= self.best.steps.len() * 9 / 10 {
                 self.try_scenario(shorter)?;
             }
@@ -184,7 +173,7 @@ impl<P: FnMut(&Script, Range<u64>) -> Trial> Search<P> {
     }
 
     /// Adopts the scenario if it fails. Returns whether it did.
-    fn try_scenario(&mut self, scenario: Script) -> Option<bool> {
+    fn try_scenario(&mut self, scenario: Scenario) -> Option<bool> {
         let is_new = scenario != self.best && self.tried.insert(scenario.to_string());
         if !is_new || !scenario.is_playable() {
             return Some(false);
@@ -211,7 +200,7 @@ impl<P: FnMut(&Script, Range<u64>) -> Trial> Search<P> {
         }
     }
 
-    fn play_rounds(&mut self, scenario: &Script) -> Option<Rounds> {
+    fn play_rounds(&mut self, scenario: &Scenario) -> Option<Rounds> {
         let mut rounds = Rounds::default();
         while rounds.failed < self.max_rounds {
             let first = self.next_seed;
@@ -226,7 +215,7 @@ impl<P: FnMut(&Script, Range<u64>) -> Trial> Search<P> {
         Some(rounds)
     }
 
-    fn find_failing_seed(&mut self, scenario: &Script, seeds: Range<u64>) -> Option<Option<u64>> {
+    fn find_failing_seed(&mut self, scenario: &Scenario, seeds: Range<u64>) -> Option<Option<u64>> {
         match (self.play)(scenario, seeds) {
             Trial::FailedAlike(seed) => Some(Some(seed)),
             Trial::Survived => Some(None),
@@ -237,9 +226,9 @@ impl<P: FnMut(&Script, Range<u64>) -> Trial> Search<P> {
 
 /// Renames the founders so that A is mentioned first, then B, and so on. The servers that are never
 /// mentioned then have the last letters, and can be removed.
-fn with_letters_in_order(scenario: &Script) -> Script {
+fn with_letters_in_order(scenario: &Scenario) -> Scenario {
     let mut renamed = scenario.clone();
-    let founders = scenario.opening().founders();
+    let founders = scenario.founders();
     let mut seen = Vec::new();
     for role in renamed.steps.iter_mut().flat_map(|step| step.roles_mut()) {
         if let Role::Letter(letter) = role
@@ -287,9 +276,9 @@ mod tests {
     #[test]
     fn only_what_the_failure_needs_remains() {
         let expected = scenario("start 1 server; elect A; give A 3 commands; restart A");
-        let (shrunk, seed) = shrink(scenario(LONG), 1 << 40, fails_with(|seed| seed % 5 == 4));
+        let (shrunk, seed) = scenario(LONG).shrink(1 << 40, fails_with(|seed| seed % 5 == 4));
         assert_eq!((shrunk, seed % 5), (expected.clone(), 4));
-        let lucky = shrink(scenario(LONG), 1 << 40, fails_with(|seed| *seed == 1 << 40));
+        let lucky = scenario(LONG).shrink(1 << 40, fails_with(|seed| *seed == 1 << 40));
         assert_eq!(lucky, (expected, 1 << 40));
     }
 
@@ -297,7 +286,7 @@ mod tests {
     fn a_search_that_is_stopped_returns_a_scenario_that_fails() {
         for trials in 0..30 {
             let (mut left, mut play) = (0..trials, fails_with(|_| true));
-            let (shrunk, _) = shrink(scenario(LONG), 0, |scenario, seeds| {
+            let (shrunk, _) = scenario(LONG).shrink(0, |scenario, seeds| {
                 left.next().map_or(Trial::Stopped, |_| play(scenario, seeds))
             });
             assert!(has_bug(&shrunk), "{shrunk}");

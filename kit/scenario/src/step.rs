@@ -1,17 +1,13 @@
-//! The steps of version 1 of the language.
-//!
-//! Programs may match [`Step`] in full, so its table is frozen. New steps go into `any_step.rs`.
+//! The steps of the language. A new step gets its own words, and is never a second meaning of other
+//! words.
 
 use crate::argument::{
     Action, Bytes, Client, Commands, CrashPoint, GroupName, KeyOperation, List, Message, Number,
-    Outage, Party, Role, Selection, Servers, Span, Times,
+    Outage, Party, Percent, Role, Selection, Servers, Span, Times,
 };
 use crate::table::steps;
 
 steps! {
-    /// A step of version 1. [`AnyStep`](crate::AnyStep) also has the later ones.
-    enum Step;
-
     Start { servers: Servers } "start {servers}";
     /// The spares are not members at first. They have the last letters.
     StartWithSpares { servers: Servers, spares: Number }
@@ -86,6 +82,18 @@ steps! {
     /// From now on, roles mean the servers of this group. At first, they are those of group 100.
     TurnToGroup { group: GroupName } "turn to group {group}" Groups;
     TurnToControllers {} "turn to the controllers" Groups;
+
+    /// Kills the controller that is at work, so that a new one recovers.
+    KillController {} "kill the controller" Deaths;
+    /// From now on, this share of the servers' requests arrives a second time, except during a
+    /// step that settles.
+    Repeat { share: Percent, span: Span } "repeat {share} of the requests within {span}";
+    /// For the whole run, the clients' wall clock advances only in ticks.
+    CoarseClock {} "give the clients a coarse wall clock";
+    /// For the whole run, the clients write the values "a", "b" and so on.
+    Letters {} "use letters as values" Keys;
+    /// Until the next step that settles, the threads of all servers pause in some of their gaps.
+    PauseInGaps { span: Span } "pause threads in their gaps by up to {span}";
 }
 
 #[cfg(test)]
@@ -126,6 +134,7 @@ impl Step {
             // Each group polls for the configuration, logs it, and then moves its shards.
             Step::Join { .. } | Step::Leave { .. } | Step::Move { .. } => 5,
             Step::Query { .. }
+            | Step::KillController {}
             | Step::QueryNumber { .. }
             | Step::Add { .. }
             | Step::Remove { .. } => 1,

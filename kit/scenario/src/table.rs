@@ -5,22 +5,17 @@ use crate::argument::{Argument, Words, match_phrase};
 use std::iter::Peekable;
 use std::str::SplitWhitespace;
 
-/// With `around Other`, the enum has a variant of that name for the steps of another table.
 macro_rules! steps {
-    ($(#[$attribute:meta])* enum $enum:ident $(around $inner:ident)?;
-        $($(#[$doc:meta])* $name:ident { $($field:ident: $type:ty),* }
+    ($($(#[$doc:meta])* $name:ident { $($field:ident: $type:ty),* }
         $template:literal $($feature:ident)?;)*) => {
-        $(#[$attribute])*
         #[derive(Debug, Clone, PartialEq, Eq)]
-        pub enum $enum {
-            $($inner($inner),)?
+        pub enum Step {
             $($(#[$doc])* $name { $($field: $type),* }),*
         }
 
-        impl std::fmt::Display for $enum {
+        impl std::fmt::Display for Step {
             fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
                 match self {
-                    $(Self::$inner(step) => step.fmt(formatter),)?
                     $(Self::$name { $($field),* } => {
                         write!(formatter, $template, $($field = $field),*)
                     })*
@@ -28,24 +23,20 @@ macro_rules! steps {
             }
         }
 
-        impl $enum {
-            /// The text of every step that this type adds, with its fields in braces.
+        impl Step {
+            /// The text of every step, with its fields in braces.
             pub const TEMPLATES: &[&str] = &[$($template),*];
 
             /// The result of reading the words as each of the steps.
             pub(crate) fn readings(words: &[&str]) -> Vec<Result<Self, $crate::table::Mismatch>> {
-                let own = [$($crate::table::Reader::new($template, words).read(|_reader| {
+                vec![$($crate::table::Reader::new($template, words).read(|_reader| {
                     Ok(Self::$name { $($field: _reader.argument()?),* })
-                })),*];
-                own.into_iter()
-                    $(.chain($inner::readings(words).into_iter().map(|it| it.map(Self::$inner))))?
-                    .collect()
+                })),*]
             }
 
             /// The feature without which a part cannot play the step.
             pub fn feature(&self) -> Option<$crate::Feature> {
                 match self {
-                    $(Self::$inner(step) => step.feature(),)?
                     $(Self::$name { .. } => None$(.or(Some($crate::Feature::$feature)))?,)*
                 }
             }
@@ -53,9 +44,6 @@ macro_rules! steps {
             /// Copies of the step in which one argument is simpler.
             pub(crate) fn simpler(&self) -> Vec<Self> {
                 let mut steps = Vec::new();
-                $(if let Self::$inner(step) = self {
-                    steps.extend(step.simpler().into_iter().map(Self::$inner));
-                })?
                 $($(if let Self::$name { $field, .. } = self {
                     for simpler in $crate::argument::Argument::simpler($field) {
                         steps.push(self.clone());
@@ -69,7 +57,6 @@ macro_rules! steps {
 
             pub(crate) fn roles_mut(&mut self) -> Vec<&mut $crate::Role> {
                 match self {
-                    $(Self::$inner(step) => step.roles_mut(),)?
                     $(Self::$name { $($field),* } => std::iter::empty()
                         $(.chain($crate::argument::Argument::roles_mut($field)))*
                         .collect(),)*

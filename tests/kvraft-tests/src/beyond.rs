@@ -233,7 +233,7 @@ fn start_operations_at(
 pub fn storm(max_raft_state: Option<usize>) -> ScenarioResult {
     let (servers, size) = (Servers(5), max_raft_state.map(|it| it.try_into().unwrap_or(u32::MAX)));
     crate::hunt::play(&match size.map(Bytes) {
-        None => long_scenario("3A", Step::Start { servers }).into(),
-        Some(size) => long_scenario("3B", Step::StartWithSnapshots { servers, size }).into(),
+        None => long_scenario("3A", Step::Start { servers }),
+        Some(size) => long_scenario("3B", Step::StartWithSnapshots { servers, size }),
     })
 }

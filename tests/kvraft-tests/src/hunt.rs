@@ -1,24 +1,24 @@
 //! What the hunt does in parts 3A and 3B besides its faults: clients read and write keys.
 
 use crate::{Client, Cluster, NetworkMode};
-use ::hunt::scenario::{self, Script, Step};
+use ::hunt::scenario::{self, Scenario, Step};
 use ::hunt::{ClientQueues, Stage, Workload};
 use cluster::KeySteps;
 use harness::{ScenarioResult, ServerGroup};
 
 /// Plays a scenario of this part, which the seed or a file provides.
 pub fn hunt(part: &str) -> ScenarioResult {
-    play(&::hunt::script_for(part))
+    play(&::hunt::scenario_for(part))
 }
 
-pub(crate) fn play(scenario: &Script) -> ScenarioResult {
-    let servers = scenario.opening().servers();
-    let max_raft_state = scenario.opening().max_raft_state();
+pub(crate) fn play(scenario: &Scenario) -> ScenarioResult {
+    let servers = scenario.servers();
+    let max_raft_state = scenario.max_raft_state();
     let cluster = Cluster::new(servers, NetworkMode::Reliable, max_raft_state);
     let clients = ClientQueues::start(|number| cluster.make_client(number, cluster.servers()));
     let group = cluster.server_group().clone();
     let steps = KeySteps::of(scenario);
-    ::hunt::play_script(scenario, &mut KeyClients { group, clients, steps });
+    ::hunt::play(scenario, &mut KeyClients { group, clients, steps });
     cluster.finish()
 }
 

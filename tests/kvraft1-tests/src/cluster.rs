@@ -2,7 +2,7 @@
 
 use cluster::{ClientLinks, Group, NetworkMode, Service, Start};
 use harness::ScenarioResult;
-use hunt::scenario::{Part, Script};
+use hunt::scenario::{Part, Scenario};
 use kvraft1::{Clerk, KvServer, ServerId};
 use kvsrv1_tests::{Client, History, KeyClients, hold_instead_of_copying};
 use labrpc::Server;
@@ -51,21 +51,18 @@ impl Cluster {
 
 /// Plays a scenario of this part, which the seed or a file provides.
 pub fn hunt(part: &str) -> ScenarioResult {
-    let scenario = hunt::script_from(part, &generate);
-    let cluster = Cluster::new(
-        scenario.opening().servers(),
-        NetworkMode::Reliable,
-        scenario.opening().max_raft_state(),
-    );
+    let scenario = hunt::scenario_from(part, &generate);
+    let cluster =
+        Cluster::new(scenario.servers(), NetworkMode::Reliable, scenario.max_raft_state());
     let mut clients = KeyClients::start(cluster.server_group(), |it| cluster.make_client(it));
-    hunt::play_script(&scenario, &mut clients);
+    hunt::play(&scenario, &mut clients);
     cluster.history.finish()
 }
 
-fn generate(part: Part) -> Script {
+fn generate(part: Part) -> Scenario {
     let mut scenario = hunt::usual_scenario(part);
     scenario.steps.iter_mut().for_each(hold_instead_of_copying);
-    hunt::with_later_steps(scenario.into())
+    hunt::with_background_faults(scenario)
 }
 
 impl Deref for Cluster {

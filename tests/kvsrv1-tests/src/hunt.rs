@@ -23,16 +23,16 @@ const HOLDING_TIME: Duration = Duration::from_millis(30);
 
 /// Plays a scenario of this part, which the seed or a file provides.
 pub fn hunt(part: &str) -> ScenarioResult {
-    let generate = |part| ::hunt::with_later_steps(generate(part).into());
-    let scenario = ::hunt::script_from(part, &generate);
+    let generate = |part| ::hunt::with_background_faults(generate(part));
+    let scenario = ::hunt::scenario_from(part, &generate);
     let server = LoneServer::start(NetworkMode::Reliable);
     let group = server.server_group();
     if !::hunt::is_part(scenario.part, &::hunt::PartKey::LOCK) {
-        ::hunt::play_script(&scenario, &mut KeyClients::start(group, |it| server.make_client(it)));
+        ::hunt::play(&scenario, &mut KeyClients::start(group, |it| server.make_client(it)));
     } else {
         let clients = ClientQueues::start(|it| server.make_client(it));
         let holders = Holders::default();
-        ::hunt::play_script(&scenario, &mut LockClients { group: group.clone(), clients, holders });
+        ::hunt::play(&scenario, &mut LockClients { group: group.clone(), clients, holders });
     }
     server.history.finish()
 }

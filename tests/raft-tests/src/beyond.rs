@@ -109,7 +109,7 @@ pub fn silent() -> LinkFaults {
 /// Plays a long scenario of the hunt on five servers. Once its faults are over, they must agree.
 pub fn everything_at_once(service: Service) -> Figures {
     let part = if matches!(service, Service::Plain) { "2C" } else { "2D" };
-    let cluster = play(&long_scenario(part, Step::Start { servers: Servers(5) }).into());
+    let cluster = play(&long_scenario(part, Step::Start { servers: Servers(5) }));
     if matches!(service, Service::Snapshotting) {
         check_logs_are_short(&cluster);
     }
@@ -119,5 +119,5 @@ pub fn everything_at_once(service: Service) -> Figures {
 /// Plays a long scenario of the hunt on three members, and three servers that may join them.
 pub fn everything_at_once_with_members(functions: MemberFunctions) -> Figures {
     let start = Step::StartWithSpares { servers: Servers(3), spares: Number(3) };
-    play_with_members(&long_scenario("5A", start).into(), functions)
+    play_with_members(&long_scenario("5A", start), functions)
 }

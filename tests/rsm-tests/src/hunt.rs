@@ -9,12 +9,12 @@ use harness::{ScenarioResult, ServerGroup};
 /// Plays a scenario of part 3R, which the seed or a file provides.
 #[must_use]
 pub fn hunt() -> ScenarioResult {
-    let scenario = ::hunt::script_for("3R");
-    let servers = scenario.opening().servers();
-    let max_raft_state = scenario.opening().max_raft_state();
+    let scenario = ::hunt::scenario_for("3R");
+    let servers = scenario.servers();
+    let max_raft_state = scenario.max_raft_state();
     let replicas = Replicas::start(servers, NetworkMode::Reliable, max_raft_state);
     let mut workload = Submitter { replicas, pending: Vec::new() };
-    ::hunt::play_script(&scenario, &mut workload);
+    ::hunt::play(&scenario, &mut workload);
     workload.replicas.finish()
 }
 

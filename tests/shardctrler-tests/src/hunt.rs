@@ -8,14 +8,14 @@ use std::collections::BTreeMap;
 
 /// Plays a scenario of part 4A, which the seed or a file provides.
 pub fn hunt() -> ScenarioResult {
-    let scenario = ::hunt::script_for("4A");
+    let scenario = ::hunt::scenario_for("4A");
     let controllers = Controllers::alone(NetworkMode::Reliable);
     let mut workload = ConfigClients {
         group: controllers.server_group().clone(),
         clients: ClientQueues::start(|number| controllers.make_client(number)),
         steps: ConfigSteps::default(),
     };
-    ::hunt::play_script(&scenario, &mut workload);
+    ::hunt::play(&scenario, &mut workload);
     controllers.finish(&mut controllers.make_client(0))
 }
 

@@ -38,7 +38,7 @@ pub fn disturbed(network_mode: NetworkMode, disturb: impl FnOnce(&mut Groups)) -
 pub fn storm() -> ScenarioResult {
     let start =
         Step::StartWithSnapshots { servers: Servers(3), size: Bytes(MAX_RAFT_STATE as u32) };
-    let mut groups = crate::hunt::play(&long_scenario("4B", start).into());
+    let mut groups = crate::hunt::play(&long_scenario("4B", start));
     // Before their logs are measured, all groups that have shards must commit something.
     let mut client = groups.make_client();
     (0..SHARDS).for_each(|key| drop(client.get(&key.to_string())));

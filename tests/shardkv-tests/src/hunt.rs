@@ -1,7 +1,7 @@
 //! What the hunt does in part 4B besides its faults: clients use keys and change the configuration.
 
 use crate::{Client, Groups, NetworkMode};
-use ::hunt::scenario::{self, GroupName, List, Script, Step};
+use ::hunt::scenario::{self, GroupName, List, Scenario, Step};
 use ::hunt::{ClientQueues, Stage, Workload};
 use cluster::KeySteps;
 use harness::{ScenarioResult, ServerGroup};
@@ -9,13 +9,13 @@ use shardctrler_tests::ConfigSteps;
 
 /// Plays a scenario of part 4B, which the seed or a file provides.
 pub fn hunt() -> ScenarioResult {
-    let groups = play(&::hunt::script_for("4B"));
+    let groups = play(&::hunt::scenario_for("4B"));
     groups.controllers().finish(&mut groups.controllers().make_client(0))
 }
 
 /// Starts the groups, and plays a scenario on them.
-pub(crate) fn play(scenario: &Script) -> Groups {
-    let mut groups = Groups::new(NetworkMode::Reliable, scenario.opening().max_raft_state());
+pub(crate) fn play(scenario: &Scenario) -> Groups {
+    let mut groups = Groups::new(NetworkMode::Reliable, scenario.max_raft_state());
     let clerks = |number| (groups.make_client(), groups.controllers().make_client(number));
     let mut workload = ShardClients {
         clients: ClientQueues::start(clerks),
@@ -23,7 +23,7 @@ pub(crate) fn play(scenario: &Script) -> Groups {
         key_steps: KeySteps::of(scenario),
         config_steps: ConfigSteps::for_real_groups(),
     };
-    ::hunt::play_script(scenario, &mut workload);
+    ::hunt::play(scenario, &mut workload);
     groups
 }
 

@@ -35,7 +35,7 @@ mod groups;
 mod hunt;
 mod keys;
 
-pub use cluster::{Client, ClientThreads, Crowd, Group, NetworkMode, Waiting};
+pub use cluster::{Client, ClientThreads, Group, NetworkMode, Waiting};
 pub use groups::{GIDS, Groups};
 pub use hunt::hunt;
 pub use keys::{Keys, crowd_on_any_key};

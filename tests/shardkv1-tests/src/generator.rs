@@ -2,7 +2,7 @@
 //! part 5B, and adds rivals in part 5C.
 
 use hunt::scenario::{Action, Client, GroupName, KeyOperation, Message, Number, Part, Party};
-use hunt::scenario::{AnyStep, Scenario, Script, Selection, Span, Step, Times};
+use hunt::scenario::{Feature, Scenario, Selection, Span, Step, Times};
 use kvsrv1_tests::hold_instead_of_copying;
 use labrt::rand::{Rng, RngExt, mix, seeded};
 use labrt::world;
@@ -19,7 +19,7 @@ const MOST_CHANGES: usize = 12;
 /// Keeps these random numbers apart from those of the usual scenario and of the run.
 const STREAM: u64 = 0x72_69_76_61_6c;
 
-pub(crate) fn generate(part: Part) -> Script {
+pub(crate) fn generate(part: Part) -> Scenario {
     let mut random = seeded(mix(world::seed(), STREAM));
     let has_rivals = hunt::is_part(part, &hunt::PartKey::RIVAL_CONTROLLERS);
     let mut steps = Vec::new();
@@ -39,22 +39,29 @@ pub(crate) fn generate(part: Part) -> Script {
     while !scenario.is_playable() {
         scenario.steps.pop();
     }
-    let mut scenario = Script::from(scenario);
+    if part.has(Feature::Deaths) {
+        let is_second_query = |step: &&mut Step| **step == Step::Query { client: Client(2) };
+        scenario
+            .steps
+            .iter_mut()
+            .filter(is_second_query)
+            .for_each(|it| *it = Step::KillController {});
+    }
     if !has_rivals && !hunt::is_part(part, &hunt::PartKey::MOVING_SHARDS) {
         add_deaths(&mut scenario, &mut random);
     }
-    hunt::with_later_steps(scenario)
+    hunt::with_background_faults(scenario)
 }
 
 /// Kills the controllers of some changes, and sometimes their successors too.
-fn add_deaths(scenario: &mut Script, random: &mut impl Rng) {
+fn add_deaths(scenario: &mut Scenario, random: &mut impl Rng) {
     for at in (0..scenario.steps.len()).rev() {
-        while scenario.steps[at].as_step().is_some_and(is_change) && random.random_bool(0.5) {
+        while is_change(&scenario.steps[at]) && random.random_bool(0.5) {
             // A change takes from a fraction of a heartbeat to several.
             let longest = [20, 100, 400][random.random_range(0..3)];
             let span = Span::Heartbeats(random.random_range(1..=longest));
             let mut longer = scenario.clone();
-            let death = [AnyStep::Step(Step::Wait { span }), AnyStep::KillController {}];
+            let death = [Step::Wait { span }, Step::KillController {}];
             longer.steps.splice(at + 1..=at, death);
             if longer.is_playable() {
                 *scenario = longer;

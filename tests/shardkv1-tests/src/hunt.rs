@@ -4,7 +4,7 @@ use crate::deaths::Deaths;
 use crate::deployment::{Deployment, Setup, store_name};
 use crate::generator::{ADMINISTRATOR, generate, is_change};
 use crate::{Controller, key_in};
-use ::hunt::scenario::{self, AnyStep, GroupName, Step};
+use ::hunt::scenario::{self, GroupName, Step};
 use ::hunt::{ClientQueues, PartKey, Stage, Workload, is_part};
 use harness::{ScenarioResult, ServerGroup};
 use kvsrv1_tests::{Client, KeySteps};
@@ -15,8 +15,8 @@ const ENTRIES_PER_CHANGE: u32 = 3 * SHARDS as u32;
 
 /// Plays a scenario of this part, which the seed or a file provides.
 pub fn hunt(part: &str) -> ScenarioResult {
-    let scenario = ::hunt::script_from(part, &generate);
-    let max_raft_state = scenario.opening().max_raft_state();
+    let scenario = ::hunt::scenario_from(part, &generate);
+    let max_raft_state = scenario.max_raft_state();
     let has_recovery = !is_part(scenario.part, &PartKey::MOVING_SHARDS);
     let setup = Setup { groups: 3, max_raft_state, has_recovery, ..Setup::default() };
     let mut deployment = Deployment::without_groups(setup);
@@ -26,7 +26,7 @@ pub fn hunt(part: &str) -> ScenarioResult {
         groups.push(deployment.group(gid).server_group().clone());
     }
     let has_rivals = is_part(scenario.part, &PartKey::RIVAL_CONTROLLERS);
-    let deaths = scenario.steps.contains(&AnyStep::KillController {}).then(|| {
+    let deaths = scenario.steps.contains(&Step::KillController {}).then(|| {
         let servers = (1..=setup.groups).flat_map(|gid| Deployment::member(gid).1);
         Deaths::new(&groups[0], servers.chain([store_name()]).collect())
     });
@@ -38,7 +38,7 @@ pub fn hunt(part: &str) -> ScenarioResult {
     });
     let key_steps = KeySteps::default();
     let mut users = Users { groups, clients, key_steps, has_rivals, deaths, changes: 0 };
-    ::hunt::play_script(&scenario, &mut users);
+    ::hunt::play(&scenario, &mut users);
     drop(users);
     deployment.history.finish()
 }
@@ -134,15 +134,12 @@ impl Workload for Users {
                 let has_rivals = self.has_rivals;
                 self.clients.push(client, move |user| user.configure(&step, has_rivals));
             }
+            Step::KillController {} if self.deaths.as_ref().is_some_and(Deaths::kill) => {
+                self.changes += 1;
+            }
             _ => return false,
         }
         true
-    }
-
-    fn kill_controller(&mut self) -> bool {
-        let has_died = self.deaths.as_ref().is_some_and(Deaths::kill);
-        self.changes += u32::from(has_died);
-        has_died
     }
 
     fn is_idle(&self) -> bool {

@@ -10,8 +10,8 @@ use super::service_moves::{change_members, turn_to_group};
 use labrt::rand::{RngExt, mix, seeded};
 use scenario::Feature::{self, Configurations, Crashes, Groups, Members};
 use scenario::{
-    Action, AnyStep, Bytes, Client, Commands, KeyOperation, Message, Number, Outage, Party, Role,
-    Script, Span, Step, Times,
+    Action, Bytes, Client, Commands, KeyOperation, Message, Number, Outage, Party, Role, Scenario,
+    Span, Step, Times,
 };
 use std::ops::Range;
 
@@ -179,27 +179,27 @@ fn restart_all(generator: &mut Generator) {
 
 /// Adds the pauses to a scenario for races. They begin after the first wait, which measures the
 /// solution's timeout, and begin again after each step that settles.
-pub(crate) fn with_gap_pauses(mut script: Script, seed: u64) -> Script {
+pub(crate) fn with_gap_pauses(mut scenario: Scenario, seed: u64) -> Scenario {
     if !is_for_races(seed) {
-        return script;
+        return scenario;
     }
     let mut random = seeded(mix(seed, PAUSE_SALT));
     let mut steps_since_pause = None;
-    for step in std::mem::take(&mut script.steps) {
-        let is_due = match (step.as_step(), steps_since_pause) {
-            (Some(Step::Settle {} | Step::SettleWithout { .. }), _) => true,
-            (Some(Step::Wait { .. }), None) => true,
+    for step in std::mem::take(&mut scenario.steps) {
+        let is_due = match (&step, steps_since_pause) {
+            (Step::Settle {} | Step::SettleWithout { .. }, _) => true,
+            (Step::Wait { .. }, None) => true,
             (_, None) => step.waits_for_event(),
             (_, Some(count)) => count >= STEPS_PER_CHOICE,
         };
-        script.steps.push(step);
+        scenario.steps.push(step);
         steps_since_pause = steps_since_pause.map(|count| count + 1);
         if is_due {
             let exponent = random.random_range(LONGEST_PAUSES.start.ln()..LONGEST_PAUSES.end.ln());
             let span = Span::Timeouts(exponent.exp().round() as u32);
-            script.steps.push(AnyStep::PauseInGaps { span });
+            scenario.steps.push(Step::PauseInGaps { span });
             steps_since_pause = Some(1);
         }
     }
-    script
+    scenario
 }

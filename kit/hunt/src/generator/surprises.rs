@@ -7,8 +7,7 @@ use super::{FIRST_CROSSING, Generator};
 use labrt::rand::{RngExt, mix, seeded};
 use scenario::Feature::{Crashes, Groups, RawCommands};
 use scenario::{
-    AnyStep, Commands, CrashPoint, Message, Outage, Party, Percent, Role, Script, Selection, Span,
-    Step,
+    Commands, CrashPoint, Message, Outage, Party, Percent, Role, Scenario, Selection, Span, Step,
 };
 
 /// The share of the scenarios with such faults. A fault may also spoil what a move has prepared.
@@ -118,27 +117,27 @@ fn any_fault(generator: &mut Generator) -> Step {
 }
 
 /// In some scenarios, old requests arrive again from the beginning to the end.
-pub(crate) fn with_late_copies(mut script: Script, seed: u64) -> Script {
+pub(crate) fn with_late_copies(mut scenario: Scenario, seed: u64) -> Scenario {
     let mut random = seeded(mix(seed, COPY_SALT));
-    if seed >= FIRST_CROSSING && script.opening().servers() > 1 && random.random_bool(COPY_CHANCE) {
+    if seed >= FIRST_CROSSING && scenario.servers() > 1 && random.random_bool(COPY_CHANCE) {
         let share = Percent([10, 30, 90][random.random_range(0..3)]);
         // The first wait measures the solution's timeout.
-        let is_set_up = |step: &AnyStep| matches!(step, AnyStep::Step(Step::Snapshot { .. }));
-        let first_move = 1 + script.steps[1..].iter().take_while(|step| is_set_up(step)).count();
-        let waits = script.steps.get(first_move).is_some_and(AnyStep::waits_for_event);
-        script.steps.insert(
+        let is_set_up = |step: &Step| matches!(step, Step::Snapshot { .. });
+        let first_move = 1 + scenario.steps[1..].iter().take_while(|step| is_set_up(step)).count();
+        let waits = scenario.steps.get(first_move).is_some_and(Step::waits_for_event);
+        scenario.steps.insert(
             first_move + usize::from(waits),
-            AnyStep::Repeat { share, span: Span::Timeouts(800) },
+            Step::Repeat { share, span: Span::Timeouts(800) },
         );
     }
-    script
+    scenario
 }
 
 /// In some scenarios, two clients can read the same time.
-pub(crate) fn with_coarse_clock(mut script: Script, seed: u64) -> Script {
+pub(crate) fn with_coarse_clock(mut scenario: Scenario, seed: u64) -> Scenario {
     let mut random = seeded(mix(seed, CLOCK_SALT));
-    if seed >= FIRST_CROSSING && script.part.has_clients() && random.random_bool(CLOCK_CHANCE) {
-        script.steps.insert(1, AnyStep::CoarseClock {});
+    if seed >= FIRST_CROSSING && scenario.part.has_clients() && random.random_bool(CLOCK_CHANCE) {
+        scenario.steps.insert(1, Step::CoarseClock {});
     }
-    script
+    scenario
 }

@@ -2,7 +2,7 @@
 
 use super::*;
 use scenario::KeyOperation::Put;
-use scenario::{Action, AnyStep, Party};
+use scenario::{Action, Party, Step};
 use std::collections::BTreeSet;
 use std::mem::discriminant;
 
@@ -14,7 +14,8 @@ fn every_scenario_can_be_saved_and_read_and_every_step_is_generated() {
         kinds.extend(scenario.steps.iter().map(|step| format!("{:?}", discriminant(step))));
         assert_eq!(scenario.to_string().parse(), Ok(scenario), "{} {seed}", part.name);
     }
-    assert_eq!(kinds.len(), Step::TEMPLATES.len());
+    // The last five are added afterwards, or only by one lab.
+    assert_eq!(kinds.len(), Step::TEMPLATES.len() - 5);
 }
 
 #[test]
@@ -23,13 +24,13 @@ fn few_scenarios_require_a_steady_leader_and_about_half_have_late_copies() {
         Vec::from_iter(usual_seeds(0).take(2000).map(|seed| generate(Part::ALL[3], seed)));
     let steady = scenarios.iter().filter(|it| it.steps.last() == Some(&Step::Settle {}));
     assert!((70..130).contains(&steady.count()));
-    let scripts =
+    let scenarios =
         scenarios.into_iter().zip(0..).map(|(it, seed)| with_late_copies(it.into(), seed));
-    let with_copies = Vec::from_iter(scripts.filter(|script| script.version() == 2));
+    let with_copies = Vec::from_iter(scenarios.filter(|scenario| scenario.version() == 2));
     assert!((800..1000).contains(&with_copies.len()));
-    for script in with_copies {
-        let read = crate::parts::scenario_edition().read_script(script.to_string().as_bytes());
-        assert_eq!(read, Ok(script));
+    for scenario in with_copies {
+        let read = crate::parts::scenario_edition().read(scenario.to_string().as_bytes());
+        assert_eq!(read, Ok(scenario));
     }
 }
 
@@ -37,13 +38,13 @@ fn few_scenarios_require_a_steady_leader_and_about_half_have_late_copies() {
 fn a_quarter_of_the_later_scenarios_with_clients_have_a_coarse_clock() {
     for (name, first, expected) in [("3A", 101, 15..35), ("3A", 0, 0..1), ("2B", 101, 0..1)] {
         let part = crate::parts::part_named(name);
-        let script = |seed| with_coarse_clock(generate(part, seed).into(), seed);
+        let scenario = |seed| with_coarse_clock(generate(part, seed), seed);
         let coarse =
-            Vec::from_iter((first..first + 100).map(script).filter(|it| it.version() == 2));
+            Vec::from_iter((first..first + 100).map(scenario).filter(|it| it.version() == 2));
         assert!(expected.contains(&coarse.len()), "{name}: {}", coarse.len());
-        for script in coarse {
-            let read = crate::parts::scenario_edition().read_script(script.to_string().as_bytes());
-            assert_eq!(read, Ok(script));
+        for scenario in coarse {
+            let read = crate::parts::scenario_edition().read(scenario.to_string().as_bytes());
+            assert_eq!(read, Ok(scenario));
         }
     }
 }
@@ -55,17 +56,17 @@ fn usual_seeds(first: u64) -> impl Iterator<Item = u64> {
 
 #[test]
 fn two_of_five_early_scenarios_pause_threads_and_resume_that_after_each_settle() {
-    let is_pause = |step: &AnyStep| matches!(step, AnyStep::PauseInGaps { .. });
+    let is_pause = |step: &Step| matches!(step, Step::PauseInGaps { .. });
     for part in Part::ALL {
-        let script = |seed| with_gap_pauses(generate(part, seed).into(), seed);
-        let mut scripts = Vec::from_iter((0..100).map(script));
-        scripts.retain(|script| script.steps.iter().any(is_pause));
-        assert_eq!(scripts.len(), 40, "{}", part.name);
-        for script in scripts {
-            let settles = |pair: &&[AnyStep]| pair[0] == AnyStep::Step(Step::Settle {});
-            assert!(script.steps.windows(2).filter(settles).all(|pair| is_pause(&pair[1])));
-            let read = crate::parts::scenario_edition().read_script(script.to_string().as_bytes());
-            assert_eq!(read, Ok(script));
+        let scenario = |seed| with_gap_pauses(generate(part, seed).into(), seed);
+        let mut scenarios = Vec::from_iter((0..100).map(scenario));
+        scenarios.retain(|scenario| scenario.steps.iter().any(is_pause));
+        assert_eq!(scenarios.len(), 40, "{}", part.name);
+        for scenario in scenarios {
+            let settles = |pair: &&[Step]| pair[0] == Step::Settle {};
+            assert!(scenario.steps.windows(2).filter(settles).all(|pair| is_pause(&pair[1])));
+            let read = crate::parts::scenario_edition().read(scenario.to_string().as_bytes());
+            assert_eq!(read, Ok(scenario));
         }
     }
 }

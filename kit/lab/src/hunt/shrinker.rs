@@ -1,4 +1,4 @@
-//! Shrinks the scenario of a hunt's failure with `Script::shrink`. Each trial starts the test's
+//! Shrinks the scenario of a hunt's failure with `Scenario::shrink`. Each trial starts the test's
 //! process with a scenario file, so a solution cannot harm the runner.
 //!
 //! The search is bounded by work and not by time, so that it finds the same scenario on every
@@ -16,7 +16,7 @@ use crate::select::SelectedTest;
 use crate::session::{BuildOutput, Session};
 use crate::text::{counted, short};
 use course::{ChoicesFile, ChoicesHeader, Run, RunVerdict, Seeds};
-use scenario::{AnyStep, Feature, Script, Trial};
+use scenario::{Feature, Scenario, Step, Trial};
 use std::ops::Range;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -126,10 +126,10 @@ pub fn shrink(
 /// reached its end.
 fn search(
     trials: &mut Trials,
-    original: Script,
+    original: Scenario,
     failure: &Run,
     console: &mut Console,
-) -> (Script, u64, bool) {
+) -> (Scenario, u64, bool) {
     let cause = failure.cause();
     let mut is_minimal = true;
     let (best, seed) = original.shrink(failure.seed, |scenario, seeds| {
@@ -147,7 +147,7 @@ fn search(
     (best, seed, is_minimal)
 }
 
-fn saved_scenario(failure: &Run) -> Result<Script, String> {
+fn saved_scenario(failure: &Run) -> Result<Scenario, String> {
     let folder = failure.files.as_ref().ok_or("the files of its run were not kept")?;
     let file = folder.join(scenario::FILE_NAME);
     scenario_files::read(&file).map_err(|problem| format!("{}:{problem}", short(&file).display()))
@@ -179,10 +179,8 @@ impl<'t> Trials<'t> {
     }
 
     /// Plays the seeds in order, until one fails with this cause.
-    fn find_failure(&mut self, scenario: &Script, mut seeds: Range<u64>, cause: &str) -> Trial {
-        if scenario.opening().servers() == 1
-            && self.runner.request.simulation.get("ALONE").is_some()
-        {
+    fn find_failure(&mut self, scenario: &Scenario, mut seeds: Range<u64>, cause: &str) -> Trial {
+        if scenario.servers() == 1 && self.runner.request.simulation.get("ALONE").is_some() {
             return Trial::Survived;
         }
         self.runner.request.until_failure = true;
@@ -203,15 +201,15 @@ impl<'t> Trials<'t> {
     /// still fails.
     fn without_idle_steps(
         &mut self,
-        scenario: &Script,
+        scenario: &Scenario,
         seed: u64,
         cause: &str,
-    ) -> Option<(Script, u64)> {
+    ) -> Option<(Scenario, u64)> {
         self.points_left = MEASURING_POINTS;
         let same_seed = seed..seed.saturating_add(1);
         let run = self.play(scenario, same_seed.clone()).pop()?;
         let played = run.simulated?.playback?;
-        let is_needed = |(step, number): &(&AnyStep, usize)| {
+        let is_needed = |(step, number): &(&Step, usize)| {
             let is_idle = played.steps_without_effect.contains(number) && !step.waits_for_event();
             *number <= played.last_step && !is_idle
         };
@@ -231,7 +229,7 @@ impl<'t> Trials<'t> {
     }
 
     /// Returns how many seeds failed, and how many were tried.
-    fn measure(&mut self, scenario: &Script) -> (usize, usize) {
+    fn measure(&mut self, scenario: &Scenario) -> (usize, usize) {
         (self.runner.request.until_failure, self.points_left) = (false, MEASURING_POINTS);
         let (mut seeds, mut failed) = (MEASURED_SEEDS, 0);
         while !seeds.is_empty() {
@@ -246,7 +244,7 @@ impl<'t> Trials<'t> {
 
     /// Plays as many of the seeds as one process does. Returns no runs if the work is used up, if
     /// the user has stopped the search, or if the machine is at fault.
-    fn play(&mut self, scenario: &Script, seeds: Range<u64>) -> Vec<Run> {
+    fn play(&mut self, scenario: &Scenario, seeds: Range<u64>) -> Vec<Run> {
         let is_over = self.points_left == 0
             || self.time_of_deaths >= MAX_TIME_OF_DEATHS
             || self.session.interrupt.signal().is_some();
@@ -276,7 +274,7 @@ impl<'t> Trials<'t> {
     /// Plays the scenario with its log, and keeps the files if it fails like the original.
     fn keep_logged_run(
         &mut self,
-        scenario: &Script,
+        scenario: &Scenario,
         seed: u64,
         original: &Run,
     ) -> io::Result<Option<Run>> {

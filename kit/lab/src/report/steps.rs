@@ -5,7 +5,7 @@ use crate::run::results::{Results, TestResults};
 use crate::scenario_files;
 use crate::text::short;
 use course::{Playback, Run, RunVerdict, SortedSet};
-use scenario::{AnyStep, Script, Step, with_servers};
+use scenario::{Scenario, Step, with_servers};
 use std::fmt::Write;
 
 /// A report lists at most this many steps, which end near the failure.
@@ -16,7 +16,7 @@ fn playback(run: &Run) -> Option<&Playback> {
 }
 
 /// Reads the scenario of a failed run, if it played one and its files were kept.
-fn script(run: &Run) -> Option<Result<Script, String>> {
+fn scenario(run: &Run) -> Option<Result<Scenario, String>> {
     let file = run.files.as_ref()?.join(scenario::FILE_NAME);
     file.exists().then(|| scenario_files::read(&file).map_err(|problem| problem.to_string()))
 }
@@ -24,7 +24,7 @@ fn script(run: &Run) -> Option<Result<Script, String>> {
 /// Names the step in which a scenario has failed.
 pub fn last_step(run: &Run) -> Option<String> {
     let Playback { last_step: number, roles, .. } = playback(run)?;
-    Some(match in_words(&script(run)?.ok()?, roles).get(number.checked_sub(1)?) {
+    Some(match in_words(&scenario(run)?.ok()?, roles).get(number.checked_sub(1)?) {
         Some(step) => format!("action {number}: {step}"),
         None => String::from("the `settle` that follows the scenario's last action"),
     })
@@ -32,11 +32,10 @@ pub fn last_step(run: &Run) -> Option<String> {
 
 /// Returns the steps, with servers in the place of letters. `roles` names those of the first group,
 /// so the letters stay when the scenario has turned to another one.
-fn in_words(scenario: &Script, roles: &str) -> Vec<String> {
+fn in_words(scenario: &Scenario, roles: &str) -> Vec<String> {
     let mut has_turned = false;
-    let text = |step: &AnyStep| {
-        has_turned |=
-            matches!(step, AnyStep::Step(Step::TurnToGroup { .. } | Step::TurnToControllers {}));
+    let text = |step: &Step| {
+        has_turned |= matches!(step, Step::TurnToGroup { .. } | Step::TurnToControllers {});
         with_servers(&step.to_string(), if has_turned { "" } else { roles })
     };
     scenario.steps.iter().map(text).collect()
@@ -44,7 +43,7 @@ fn in_words(scenario: &Script, roles: &str) -> Vec<String> {
 
 /// Returns the numbered steps of a failed run. Like all other rows, they name servers, not roles.
 pub fn listed(run: &Run) -> Option<Section> {
-    Some(match script(run)? {
+    Some(match scenario(run)? {
         Ok(scenario) => list_steps(run, &scenario),
         Err(problem) => {
             Section::new(format!("the scenario is unreadable: {}:{problem}", scenario::FILE_NAME))
@@ -52,7 +51,7 @@ pub fn listed(run: &Run) -> Option<Section> {
     })
 }
 
-fn list_steps(run: &Run, scenario: &Script) -> Section {
+fn list_steps(run: &Run, scenario: &Scenario) -> Section {
     let played = playback(run).cloned().unwrap_or_default();
     let mut steps = in_words(scenario, &played.roles);
     if played.last_step > steps.len() {
@@ -77,7 +76,7 @@ fn list_steps(run: &Run, scenario: &Script) -> Section {
             _ if number > scenario.steps.len() => "   # ends every scenario; the failure came here",
             _ if number == played.last_step => "   # the failure came here",
             _ if !played.steps_without_effect.contains(&number) => "",
-            _ if scenario.steps.get(number - 1).is_some_and(AnyStep::waits_for_event) => {
+            _ if scenario.steps.get(number - 1).is_some_and(Step::waits_for_event) => {
                 "   # waited in vain"
             }
             _ => "   # had no effect",
@@ -119,15 +118,15 @@ fn never_effective_steps(test: &TestResults) -> Option<String> {
 }
 
 /// Whether the last step asks for a removal while the one before it is still pending.
-fn ends_with_second_removal(steps: &[AnyStep]) -> bool {
-    matches!(steps, [.., AnyStep::Step(Step::Remove { .. }), AnyStep::Step(Step::Remove { .. })])
+fn ends_with_second_removal(steps: &[Step]) -> bool {
+    matches!(steps, [.., Step::Remove { .. }, Step::Remove { .. }])
 }
 
 #[test]
 fn only_the_second_of_two_removals_may_be_refused() {
     let text = "raftlab scenario 1\npart 5A\nstart 3 servers\nask A to remove C\n\
                 ask A to remove B\nheal\nask A to remove B";
-    let scenario = Script::from(text.parse::<scenario::Scenario>().expect("a scenario"));
+    let scenario = text.parse::<Scenario>().expect("a scenario");
     let refused = (1..=5).filter(|number| ends_with_second_removal(&scenario.steps[..*number]));
     assert_eq!(refused.collect::<Vec<_>>(), [3]);
 }

@@ -123,7 +123,6 @@ impl Scheduler {
         }
     }
 
-    /// The policy for [`Simulated`](super::Simulated). One that [`Policy`] lacks appears as random.
     pub(super) fn policy(&self) -> Policy {
         self.policy
     }

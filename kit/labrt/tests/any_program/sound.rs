@@ -92,7 +92,7 @@ fn the_end_of_a_copy_drops_no_real_thread_local() {
     }
     thread_local!(static WAITS: Waits = const { Waits });
     let report = report_of(|| {
-        Simulation::new().run([0], || {
+        labrt::Simulation::new().run([0], || {
             // This thread must not run once the other one has lost its thread-locals.
             thread::spawn(|| {
                 thread::sleep(Duration::from_secs(1));

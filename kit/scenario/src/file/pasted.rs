@@ -12,7 +12,7 @@
 
 use super::lines::Line;
 use super::{FILE_NAME, LineError, read_step};
-use crate::{AnyStep, Step};
+use crate::Step;
 
 /// Returns the name of the part, if this line is the heading of a scenario in a report.
 pub(super) fn part_in_heading(line: &Line) -> Option<String> {
@@ -90,12 +90,12 @@ pub(super) fn step_lines(lines: &[Line], heading: usize) -> Result<&[Line], Line
     }
     // The report adds the `settle` that follows every scenario.
     Ok(match steps {
-        [before @ .., last] if step_in(last) == Some(AnyStep::Step(Step::Settle {})) => before,
+        [before @ .., last] if step_in(last) == Some(Step::Settle {}) => before,
         _ => steps,
     })
 }
 
-fn step_in(line: &Line) -> Option<AnyStep> {
+fn step_in(line: &Line) -> Option<Step> {
     read_step(&line.numbered_words().1).ok()
 }
 

@@ -191,6 +191,7 @@ fn line() -> impl Strategy<Value = String> {
                 "{point}" => &["save", "vote"],
                 "{operation}" => &["gets", "appends to"],
                 "{commands}" | "{interval}" => &["1 command", "007 commands"],
+                "{share}" => &["30 %", "1 %"],
                 "{times}" => &["1 time", "3 times"],
                 "{group}" => &["100", "102", "111"],
                 "{groups}" => &["100", "102 101", "104 104"],
@@ -225,8 +226,8 @@ proptest! {
         version in 1..=2,
         lines in prop::collection::vec(prop_oneof![line(), KILL, QUERY], 0..4),
     ) {
-        if let Ok(script) = with_deaths(&file_of_5b(version, &lines.join("\n"))) {
-            prop_assert_eq!(with_deaths(&script.to_string()), Ok(script));
+        if let Ok(scenario) = with_deaths(&file_of_5b(version, &lines.join("\n"))) {
+            prop_assert_eq!(with_deaths(&scenario.to_string()), Ok(scenario));
         }
     }
 
@@ -266,11 +267,11 @@ fn a_scenario_of_another_edition_is_named() {
 const KILL: &str = "kill the controller";
 const QUERY: &str = "client 2 queries the configuration";
 
-fn with_deaths(text: &str) -> Result<Script, LineError> {
+fn with_deaths(text: &str) -> Result<Scenario, LineError> {
     let words = ["Keys", "Configurations", "Groups", "Versions", "Deaths"].map(String::from);
     let mut edition = Edition::new("2026", Vec::new());
     edition.add("5B", Some(&words), Some(3));
-    edition.read_script(text.as_bytes())
+    edition.read(text.as_bytes())
 }
 
 fn file_of_5b(version: i32, steps: &str) -> String {
@@ -298,17 +299,10 @@ fn a_query_kills_only_in_version_1_and_version_2_is_written_only_if_needed() {
 }
 
 #[test]
-fn an_earlier_program_gets_a_death_in_its_own_words() {
-    let read = |step| in_version_1(&with_deaths(&file_of_5b(2, step)).unwrap());
-    assert_eq!(read(KILL).unwrap().to_string(), file_of_5b(1, QUERY));
-    assert!(read(QUERY).is_err());
-}
-
-#[test]
 fn a_later_step_is_shrunk_like_the_others() {
-    let script = with_deaths(&file_of_5b(2, &[KILL, "heal", KILL, QUERY].join("\n"))).unwrap();
-    let (shrunk, _) = script.shrink(0, |script, seeds| {
-        let fails = script.steps.contains(&AnyStep::KillController {});
+    let scenario = with_deaths(&file_of_5b(2, &[KILL, "heal", KILL, QUERY].join("\n"))).unwrap();
+    let (shrunk, _) = scenario.shrink(0, |scenario, seeds| {
+        let fails = scenario.steps.contains(&Step::KillController {});
         if fails { Trial::FailedAlike(seeds.start) } else { Trial::Survived }
     });
     assert_eq!(shrunk.to_string(), file_of_5b(2, KILL));
