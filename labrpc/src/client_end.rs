@@ -214,9 +214,11 @@ impl SimulatedEnd {
         // end of this call.
         drop(network);
         match &outcome {
-            Ok(answer) => {
-                record.add(|call| EventKind::Delivered { call, fact: answer.fact.clone() })
-            }
+            Ok(answer) => record.add(|call| EventKind::Delivered {
+                call,
+                fact: answer.fact.clone(),
+                contents: None,
+            }),
             Err(why) => record.add(|call| EventKind::Failed { call, why: *why }),
         }
         outcome.ok()

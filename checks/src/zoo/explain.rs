@@ -76,7 +76,7 @@ fn examine(
     let explanation = explanation_of(folder, &failure.test)?;
     let events = folder.join(RUN_FOLDER).join(trace::file::NAME);
     if specimen.patch.crates.iter().any(|name| name.starts_with("shardkv")) && events.exists() {
-        let trace = trace::file::read_annotated(&events).map_err(about(&events))?;
+        let trace = trace::file::read(&events).map_err(about(&events))?;
         let Comparison { checked, false_sentences } = owners::compare(&explanation.json, &trace);
         compared.checked += checked;
         let problem = |sentence| format!("{specimen}: the run contradicts {sentence}");

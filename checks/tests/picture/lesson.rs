@@ -6,14 +6,14 @@ use crate::diagnosis::line;
 use crate::ring::all;
 use crate::sample::told;
 use std::time::Duration;
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use trace::{About, EventKind};
 use viewer::diagnosis::{Diagnosis, Moment};
 use viewer::{Commentary, Picture};
 
 const OPENING: &str = "S0 S1 S2 connected\n-- action 1: start 3 servers; A is S0, B is S1, C is S2";
 
-fn experiment(trace: AnnotatedTrace) -> Picture {
+fn experiment(trace: Trace) -> Picture {
     let diagnosis = Diagnosis {
         headline: "S2 broke a rule".into(),
         evidence: vec![line("the rule", Moment::Failure)],
@@ -34,13 +34,13 @@ fn experiment(trace: AnnotatedTrace) -> Picture {
 fn ending_with(request: &str, damaged: Option<u64>) -> Picture {
     let entries = "S0 -> S1 AppendEntries t1 [1,1] matched\n-- wait\n".repeat(60);
     let steps = format!("{OPENING}\n{entries}S2 -> S1 AppendEntries {request}\n!! a harm");
-    let mut trace = AnnotatedTrace::from(told("lesson", &steps));
-    for event in &mut trace.trace.events {
+    let mut trace = told("lesson", &steps);
+    for event in &mut trace.events {
         match &mut event.what {
             EventKind::Violated { index, .. } => *index = damaged,
-            EventKind::Step { text } if text.starts_with("action 1") => {
+            EventKind::Step { text, .. } if text.starts_with("action 1") => {
                 let scene = About::Scene { number: Some(1), cast: vec![0, 1, 2] };
-                trace.about.insert(event.number, scene);
+                event.what.set_about(Some(scene));
             }
             _ => {}
         }
@@ -109,14 +109,20 @@ fn the_timeline_follows_each_jump_although_its_rows_are_moving() {
 }
 
 /// Makes client 2 read this value, and lets the run fail because of it.
-fn spoil_read(trace: &mut AnnotatedTrace, value: &str) {
-    let events = &mut trace.trace.events;
+fn spoil_read(trace: &mut Trace, value: &str) {
+    let events = &mut trace.events;
     let is_read = |what: &EventKind| matches!(what, EventKind::Returned { client: 2, .. });
     let read = events.iter_mut().rfind(|event| is_read(&event.what)).expect("client 2 reads");
-    read.what = EventKind::Returned { client: 2, result: format!("{value:?}") };
+    read.what = EventKind::Returned { client: 2, result: format!("{value:?}"), about: None };
     let evidence = vec![read.number];
     let last = events.last_mut().expect("the run has events");
-    last.what = EventKind::Violated { text: "no order".into(), evidence, index: None };
+    last.what = EventKind::Violated {
+        text: "no order".into(),
+        evidence,
+        index: None,
+        about: None,
+        cause: None,
+    };
 }
 
 #[test]

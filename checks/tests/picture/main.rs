@@ -23,7 +23,7 @@ use std::io::{self, Write};
 use std::path::PathBuf;
 use std::sync::Mutex;
 use std::time::Instant;
-use trace::file::{AnnotatedTrace, Trace};
+use trace::file::Trace;
 use viewer::{PAGE_BYTES, Picture};
 
 /// Returns the folder for screenshots and pages.
@@ -43,7 +43,7 @@ fn shown(name: &str, picture: &Picture, screen: Screen) -> Option<Browser> {
 }
 
 /// Plays a scenario or a test with the reference. Returns its events, and its page.
-fn played(name: &str, test: &str) -> Option<(AnnotatedTrace, Browser)> {
+fn played(name: &str, test: &str) -> Option<(Trace, Browser)> {
     let mut browser = Browser::start(name)?;
     // A replay replaces the folder of an earlier run.
     static RUNNER: Mutex<()> = Mutex::new(());
@@ -51,7 +51,7 @@ fn played(name: &str, test: &str) -> Option<(AnnotatedTrace, Browser)> {
     lab(&["replay", test, "--seed=0"]);
     let page = lab(&["picture", test, "--seed=0"]);
     browser.open(&page, LAPTOP);
-    let trace = trace::file::read_annotated(&page.with_file_name(trace::file::NAME));
+    let trace = trace::file::read(&page.with_file_name(trace::file::NAME));
     Some((trace.expect("the run has events"), browser))
 }
 

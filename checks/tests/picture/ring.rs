@@ -6,7 +6,7 @@ use crate::diagnosis::line;
 use crate::sample::two_votes;
 use std::collections::BTreeMap;
 use std::time::Duration;
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use trace::states::{Record, State};
 use trace::{Event, EventKind, Role};
 use viewer::diagnosis::{Diagnosis, Moment};
@@ -23,7 +23,7 @@ fn go_to_text(browser: &mut Browser, text: &str) {
 }
 
 /// What the view of a server has shown last before an event.
-fn state_at<'t>(trace: &'t AnnotatedTrace, number: usize, event: &Event) -> &'t State {
+fn state_at<'t>(trace: &'t Trace, number: usize, event: &Event) -> &'t State {
     let states = trace.states.iter().filter_map(|record| match record {
         Record::First { server, after, state, .. } => Some((server, *after, state)),
         Record::Step(step) => Some((&step.server, step.until, step.state.as_ref()?)),
@@ -34,12 +34,12 @@ fn state_at<'t>(trace: &'t AnnotatedTrace, number: usize, event: &Event) -> &'t 
 }
 
 /// The events that have sent the messages which are on their way after an event, and will arrive.
-fn in_flight(trace: &AnnotatedTrace, now: u64) -> Vec<String> {
+fn in_flight(trace: &Trace, now: u64) -> Vec<String> {
     let mut sent = BTreeMap::new();
     let mut flying = Vec::new();
     for Event { number, what, .. } in &trace.events {
         match what {
-            EventKind::Sent { call } | EventKind::Answered { call, .. } => {
+            EventKind::Sent { call, .. } | EventKind::Answered { call, .. } => {
                 sent.insert(call.number, *number);
             }
             EventKind::Arrived { call, .. } | EventKind::Delivered { call, .. } => {
@@ -52,7 +52,7 @@ fn in_flight(trace: &AnnotatedTrace, now: u64) -> Vec<String> {
     flying.iter().map(u64::to_string).collect()
 }
 
-fn compare_server(browser: &mut Browser, trace: &AnnotatedTrace, number: usize, now: &Event) {
+fn compare_server(browser: &mut Browser, trace: &Trace, number: usize, now: &Event) {
     let mut is_up = true;
     let mut is_connected = true;
     let earlier = trace.events.iter().take_while(|event| event.number <= now.number);
@@ -137,7 +137,13 @@ fn a_scenario_opens_at_its_start_and_plays_with_its_captions() {
 fn a_film_stops_at_the_broken_rule_and_then_plays_on_to_the_harm() {
     let mut trace = two_votes(true);
     let broken = trace.events.last().expect("the run has failed").clone();
-    let what = EventKind::Violated { text: "two leaders".into(), evidence: vec![], index: None };
+    let what = EventKind::Violated {
+        text: "two leaders".into(),
+        evidence: vec![],
+        index: None,
+        about: None,
+        cause: None,
+    };
     let at = broken.at + Duration::from_millis(100);
     trace.events.push(Event { number: broken.number + 1, at, thread: None, what });
     let diagnosis = Diagnosis {

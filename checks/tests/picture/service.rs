@@ -6,32 +6,32 @@ use crate::ring::all;
 use crate::sample::told;
 use crate::sharded::stuck;
 use std::time::Duration;
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use trace::{About, Event, EventKind, LockStep};
 use viewer::Picture;
 
 /// Builds the events that the tests of a service record. All operations use one key.
-struct Clients(AnnotatedTrace);
+struct Clients(Trace);
 
 impl Clients {
     fn after(steps: &str) -> Clients {
         Clients(told("service", steps).into())
     }
 
-    fn add(&mut self, what: EventKind, about: Option<About>) -> u64 {
+    fn add(&mut self, mut what: EventKind, about: Option<About>) -> u64 {
+        what.set_about(about);
         let number = self.0.events.len() as u64 + 1;
         let at = Duration::from_millis(10 * number);
-        self.0.trace.events.push(Event { number, at, thread: None, what });
-        self.0.about.extend(about.map(|about| (number, about)));
+        self.0.events.push(Event { number, at, thread: None, what });
         number
     }
 
     fn call(&mut self, client: usize, text: &str, about: Option<About>) -> u64 {
-        self.add(EventKind::Called { client, operation: text.into() }, about)
+        self.add(EventKind::Called { client, operation: text.into(), about: None }, about)
     }
 
     fn answer(&mut self, client: usize, text: &str, about: Option<About>) -> u64 {
-        self.add(EventKind::Returned { client, result: text.into() }, about)
+        self.add(EventKind::Returned { client, result: text.into(), about: None }, about)
     }
 
     fn put(&mut self, value: &str, version: u64, is_done: Option<bool>) -> u64 {
@@ -45,7 +45,16 @@ impl Clients {
     }
 
     fn fail(&mut self, evidence: Vec<u64>) -> u64 {
-        self.add(EventKind::Violated { text: "a check fails".into(), evidence, index: None }, None)
+        self.add(
+            EventKind::Violated {
+                text: "a check fails".into(),
+                evidence,
+                index: None,
+                about: None,
+                cause: None,
+            },
+            None,
+        )
     }
 
     fn shown(self, name: &str) -> Option<Browser> {
@@ -129,7 +138,10 @@ fn a_lock_with_two_holders_is_marked_instead_of_an_answer() {
     let taken = clients.put("held", 0, Some(true));
     for client in [1, 2] {
         let about = About::Lock { client, key: "k2".into(), step: LockStep::Holds };
-        clients.add(EventKind::Step { text: "acquired".into() }, Some(about));
+        clients.add(
+            EventKind::Step { text: "acquired".into(), label: None, about: None },
+            Some(about),
+        );
     }
     let end = clients.fail(vec![taken]);
     let Some(mut browser) = clients.shown("lock") else { return };

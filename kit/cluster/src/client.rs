@@ -130,12 +130,12 @@ impl Client {
             Kind::Get => format!("get {key:?}"),
             _ => format!("{kind} {key:?} {value:?}"),
         };
-        let called = EventKind::Called { client: number, operation: called };
+        let called = EventKind::Called { client: number, operation: called, about: None };
         events.record_about(called, &|| Some(operation.about()));
         let read = self.clerk.perform(&operation);
         let has_read = kind == Kind::Get && events.is_kept();
         let result = if has_read { describe_value(&read) } else { String::new() };
-        let event = events.record_numbered(EventKind::Returned { client: number, result });
+        let event = events.record(EventKind::Returned { client: number, result, about: None });
         match kind {
             Kind::Get => {
                 debug!(target: "client", "client {number} got {key:?}: {} bytes", read.len());

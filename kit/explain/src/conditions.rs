@@ -121,7 +121,7 @@ impl Summary {
             EventKind::AnsweredMembers { entry, .. } => {
                 self.is_last_change_refused = entry.is_none();
             }
-            EventKind::Sent { call } => self.see_request(call, event.at, header),
+            EventKind::Sent { call, .. } => self.see_request(call, event.at, header),
             EventKind::Answered { call, fact, .. } if call.fact.is_some() => match fact {
                 Some(Fact::Vote { granted, .. }) => {
                     self.note(*granted, Condition::GrantedVote);

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 use trace::Event;
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 
 /// The gaps of a trace, in order.
 pub(crate) struct Gaps<'t>(Vec<Gap<'t>>);
@@ -17,7 +17,7 @@ struct Gap<'t> {
 
 impl<'t> Gaps<'t> {
     /// Finds the gaps among these events, which are the first ones of the trace.
-    pub(crate) fn of(trace: &AnnotatedTrace, events: &'t [Event]) -> Gaps<'t> {
+    pub(crate) fn of(trace: &Trace, events: &'t [Event]) -> Gaps<'t> {
         let is_routine = |first: u64, last: u64| {
             trace.thinned.iter().any(|range| range.contains(&first) && range.contains(&last))
         };

@@ -10,7 +10,7 @@ use history::History;
 use std::path::Path;
 use std::time::Duration;
 use trace::Event;
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use waits::Wait;
 
 mod applying;
@@ -38,7 +38,7 @@ pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
     Vec::from_iter(evidence.trace.and_then(|trace| progress(trace, &cause, evidence.sources)))
 }
 
-fn progress(trace: &AnnotatedTrace, cause: &Cause, sources: &Path) -> Option<Finding> {
+fn progress(trace: &Trace, cause: &Cause, sources: &Path) -> Option<Finding> {
     let id = CauseId::from_id(&cause.id).filter(|id| is_lack_of_progress(*id))?;
     let events = crate::until_failure(&trace.events)?;
     let groups = trace.header.all_groups().into_iter();

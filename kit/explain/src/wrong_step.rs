@@ -6,7 +6,7 @@ use crate::{Evidence, Finding, Kind, Moment, Place, Sentence, sentence};
 use course::{CauseId, CauseKind, Run, sorted};
 use std::path::Path;
 use step_rules::{Departure, Judgement};
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use trace::states::{Record, Step, Variable, ViewProblem};
 use trace::{Event, EventKind, Role};
 use words::Words;
@@ -34,7 +34,7 @@ pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
         return Vec::new();
     }
     let mut findings = Vec::new();
-    match step_rules::judge(&trace.header, &trace.events, &trace.denials, &trace.states) {
+    match step_rules::judge(&trace.header, &trace.events, &trace.states) {
         Judgement::Departs { view, departures, until } => {
             let solution = Solution::read(evidence.sources, &view);
             findings = of_departures(&departures, until, trace, evidence.run, &solution);
@@ -54,8 +54,8 @@ pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
 }
 
 /// Returns the first step of a run that is unsafe, even if it has done no harm.
-pub fn unsafe_step(trace: &AnnotatedTrace, sources: &Path) -> Option<Finding> {
-    let judgement = step_rules::judge(&trace.header, &trace.events, &trace.denials, &trace.states);
+pub fn unsafe_step(trace: &Trace, sources: &Path) -> Option<Finding> {
+    let judgement = step_rules::judge(&trace.header, &trace.events, &trace.states);
     let Judgement::Departs { view, departures, .. } = judgement else { return None };
     let departure = departures.iter().find(|departure| departure.is_unsafe())?;
     Some(wrong_step(departure, trace, &Solution::read(sources, &view)))
@@ -65,7 +65,7 @@ pub fn unsafe_step(trace: &AnnotatedTrace, sources: &Path) -> Option<Finding> {
 fn of_departures(
     departures: &[Departure],
     until: Option<f64>,
-    trace: &AnnotatedTrace,
+    trace: &Trace,
     run: &Run,
     solution: &Solution,
 ) -> Vec<Finding> {
@@ -107,7 +107,7 @@ fn is_same_moment(one: &Departure, other: &Departure) -> bool {
 }
 
 /// Returns the steps in the middle of which the run has ended.
-fn unfinished_steps(trace: &AnnotatedTrace) -> Vec<&Step> {
+fn unfinished_steps(trace: &Trace) -> Vec<&Step> {
     let steps = trace.states.iter().rev().map_while(|record| match record {
         Record::Unfinished(step) => Some(Some(step)),
         Record::End { is_early: false, .. } => Some(None),
@@ -118,7 +118,7 @@ fn unfinished_steps(trace: &AnnotatedTrace) -> Vec<&Step> {
 
 /// If a server's thread has panicked in the middle of a step, returns the state before that step,
 /// and what the step had changed by then.
-fn panic_in_step(thread: &str, trace: &AnnotatedTrace, sources: &Path) -> Option<Finding> {
+fn panic_in_step(thread: &str, trace: &Trace, sources: &Path) -> Option<Finding> {
     let records = &trace.states;
     let name_of = |step: &Step| trace.header.server_name(step.server.server);
     let has_panicked = |step: &&Step| {
@@ -154,7 +154,7 @@ fn panic_in_step(thread: &str, trace: &AnnotatedTrace, sources: &Path) -> Option
     Some(finding)
 }
 
-fn note_on_view(judgement: Judgement, trace: &AnnotatedTrace) -> Option<Finding> {
+fn note_on_view(judgement: Judgement, trace: &Trace) -> Option<Finding> {
     let note = |id, seen, place: &str| Finding {
         place: Place::parse(place),
         ..Finding::new(Kind::Note, id, seen)
@@ -188,7 +188,7 @@ fn note_on_view(judgement: Judgement, trace: &AnnotatedTrace) -> Option<Finding>
 }
 
 fn is_rafts_request(event: &Event) -> bool {
-    matches!(&event.what, EventKind::Sent { call } if call.fact.is_some())
+    matches!(&event.what, EventKind::Sent { call, .. } if call.fact.is_some())
 }
 
 fn why_unusable(problem: ViewProblem) -> Sentence {
@@ -209,7 +209,7 @@ fn why_unusable(problem: ViewProblem) -> Sentence {
     }
 }
 
-fn wrong_step(departure: &Departure, trace: &AnnotatedTrace, solution: &Solution) -> Finding {
+fn wrong_step(departure: &Departure, trace: &Trace, solution: &Solution) -> Finding {
     let words = Words::new(&trace.header, departure.first_of_group);
     let mut finding = Finding::new(Kind::Wrong, "wrong-step", words.departure(departure));
     let nanoseconds = (departure.at * 1e9).round() as u64;

@@ -15,7 +15,7 @@ use recorder::Recorder;
 use std::panic::Location;
 use std::sync::Arc;
 use std::time::Duration;
-use trace::file::{Extras, Header};
+use trace::file::Header;
 use trace::states::{State, StateLog, file};
 use trace::{About, Event, Reaction, Stream, Watcher};
 
@@ -75,12 +75,12 @@ impl ViewRecording {
     /// With `LAB_VIEWS=required` or `safe`: returns an error unless the views show a correct Raft.
     pub(crate) fn check(&self, header: &Header) -> Result<(), String> {
         self.end();
-        let Some(Kept { events, denials, records }) = self.0.lock().output.take_kept() else {
+        let Some(Kept { events, records }) = self.0.lock().output.take_kept() else {
             return Ok(());
         };
         let is_only_safety = current().is_some_and(|test| test.request.views == Views::Safe);
         // A long run takes seconds to judge.
-        match labrt::sim::unwatched(|| step_rules::judge(header, &events, &denials, &records)) {
+        match labrt::sim::unwatched(|| step_rules::judge(header, &events, &records)) {
             step_rules::Judgement::Follows { .. } => Ok(()),
             step_rules::Judgement::Departs { departures, .. }
                 if is_only_safety && !departures.iter().any(step_rules::Departure::is_unsafe) =>
@@ -121,13 +121,6 @@ impl Watcher for ViewRecording {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
         self.0.lock().see(event);
         None
-    }
-
-    fn see_annotated(&mut self, event: &Event, extras: &Extras) -> Option<Reaction> {
-        if extras.denies {
-            self.0.lock().output.keep_denial(event.number);
-        }
-        self.see(event)
     }
 }
 

@@ -94,9 +94,11 @@ impl Pace {
 impl Watcher for Pace {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
         let wakes = match &event.what {
-            EventKind::Sent { call } => self.lock().see_request(call, event.at),
+            EventKind::Sent { call, .. } => self.lock().see_request(call, event.at),
             EventKind::Delivered { fact: Some(Fact::Vote { granted, .. }), .. } => *granted,
-            EventKind::Delivered { call, fact: Some(Fact::Appended { matched: true, .. }) } => {
+            EventKind::Delivered {
+                call, fact: Some(Fact::Appended { matched: true, .. }), ..
+            } => {
                 self.lock().see_acknowledgement(call, event.at);
                 false
             }

@@ -12,7 +12,7 @@ use course::{Run, SortedMap};
 use std::fmt::Write;
 use std::path::Path;
 use trace::EventKind;
-use trace::file::{self, AnnotatedTrace, Trace};
+use trace::file::{self, Trace};
 use verdict::Verdict;
 
 /// Reads the file and prints a summary. The exit code says whether the run has failed.
@@ -35,13 +35,9 @@ pub fn events(path: &Path) -> Result<Exit, CommandError> {
     })
 }
 
-fn read(path: &Path) -> Result<AnnotatedTrace, CommandError> {
+fn read(path: &Path) -> Result<Trace, CommandError> {
     user_files::refuse_compressed(path)?;
-    let read = if path == Path::new("-") {
-        file::read_standard_input()
-    } else {
-        file::read_annotated(path)
-    };
+    let read = if path == Path::new("-") { file::read_standard_input() } else { file::read(path) };
     Ok(read.map_err(|error| format!("{}: {error}", path.display()))?)
 }
 
@@ -70,7 +66,7 @@ fn count_calls(trace: &Trace) -> SortedMap<&str, [u64; 3]> {
     let mut calls: SortedMap<&str, [u64; 3]> = SortedMap::new();
     for event in &trace.events {
         let (call, place) = match &event.what {
-            EventKind::Sent { call } => (call, 0),
+            EventKind::Sent { call, .. } => (call, 0),
             EventKind::Arrived { call, .. } => (call, 1),
             EventKind::Delivered { call, .. } => (call, 2),
             _ => continue,

@@ -4,7 +4,7 @@ use crate::run::artifacts::OUTCOME_FILE;
 use course::{Run, RunVerdict, SeedLog, root};
 use explain::{Evidence, Finding, Kind, Language};
 use std::path::{Path, PathBuf};
-use trace::file::{self, AnnotatedTrace};
+use trace::file::{self, Trace};
 
 mod full_file;
 mod skim;
@@ -14,7 +14,7 @@ pub use skim::is_long;
 /// A failed run, with the files that explain it.
 pub struct KeptRun {
     pub run: Run,
-    pub trace: Option<AnnotatedTrace>,
+    pub trace: Option<Trace>,
     /// Whether the trace lacks events that its file has.
     pub is_skimmed: bool,
     pub sources: PathBuf,
@@ -64,8 +64,8 @@ impl KeptRun {
 }
 
 /// A run may have no events. Unreadable ones get a notice, because the report then says less.
-fn read_events(path: &Path) -> Option<AnnotatedTrace> {
-    let read = file::read_annotated(path);
+fn read_events(path: &Path) -> Option<Trace> {
+    let read = file::read(path);
     if let Err(error) = &read
         && path.exists()
     {

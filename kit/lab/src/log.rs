@@ -81,7 +81,7 @@ fn read(path: &Path) -> Result<Log, CommandError> {
             false => Ok(log),
         };
     }
-    let mut trace = file::read_annotated(&file).map_err(|error| problem(&error))?;
+    let mut trace = file::read(&file).map_err(|error| problem(&error))?;
     let notes = step_notes::of(&mut trace, &file.with_file_name(""), course::root());
     let header = &trace.header;
     let entries =

@@ -8,7 +8,7 @@ use std::path::Path;
 use std::rc::Rc;
 use step_rules::{Judgement, judge};
 use trace::Entries as _;
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use trace::states::{Record, State, Step, Variable};
 use trace::{Event, FactKind};
 use viewer::StepNotes;
@@ -39,7 +39,7 @@ struct Likeness {
 
 /// Judges the states of a trace. Removes them if the view cannot be trusted. The run in the
 /// trace's folder says which step is the wrong one.
-pub fn of(trace: &mut AnnotatedTrace, folder: &Path, sources: &Path) -> Option<Rc<dyn StepNotes>> {
+pub fn of(trace: &mut Trace, folder: &Path, sources: &Path) -> Option<Rc<dyn StepNotes>> {
     let wrong = wrong_step(trace, folder);
     notes(trace, wrong, sources)
 }
@@ -47,8 +47,8 @@ pub fn of(trace: &mut AnnotatedTrace, folder: &Path, sources: &Path) -> Option<R
 /// Like [`of`], but a step is wrong only if it is the diagnosed `cause`: after a race, correct code
 /// makes wrong steps. If a film plays the failed run on, the notes are for that film.
 pub fn for_picture(
-    failed: &mut AnnotatedTrace,
-    film: Option<&mut AnnotatedTrace>,
+    failed: &mut Trace,
+    film: Option<&mut Trace>,
     cause: Option<Moment>,
     folder: &Path,
     sources: &Path,
@@ -62,11 +62,11 @@ pub fn for_picture(
     notes(film, wrong, sources)
 }
 
-fn wrong_step(trace: &mut AnnotatedTrace, folder: &Path) -> Option<Step> {
+fn wrong_step(trace: &mut Trace, folder: &Path) -> Option<Step> {
     if trace.states.is_empty() {
         return None;
     }
-    match judge(&trace.header, &trace.events, &trace.denials, &trace.states) {
+    match judge(&trace.header, &trace.events, &trace.states) {
         Judgement::Departs { departures, until, .. } => {
             let run = run_in(folder)?;
             let (step, ..) =
@@ -81,7 +81,7 @@ fn wrong_step(trace: &mut AnnotatedTrace, folder: &Path) -> Option<Step> {
     }
 }
 
-fn notes(trace: &AnnotatedTrace, wrong: Option<Step>, sources: &Path) -> Option<Rc<dyn StepNotes>> {
+fn notes(trace: &Trace, wrong: Option<Step>, sources: &Path) -> Option<Rc<dyn StepNotes>> {
     let view = trace.states.iter().find_map(|record| match record {
         Record::First { place, .. } => Some(place),
         _ => None,

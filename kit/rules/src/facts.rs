@@ -19,7 +19,7 @@ const MAX_TERM_OR_INDEX: u64 = u64::MAX / 2;
 
 pub(crate) fn see(what: &EventKind, now: Actor) -> Option<BrokenInvariant> {
     let problem = match what {
-        EventKind::Sent { call } => request_problem(call, call.fact.as_ref()?, now),
+        EventKind::Sent { call, .. } => request_problem(call, call.fact.as_ref()?, now),
         EventKind::Answered { call, fact: Some(fact), .. } => reply_problem(call, fact, now),
         _ => None,
     }?;

@@ -51,17 +51,12 @@ impl Groups {
 
     /// Handles the next event of the stream. Returns a violation if the event breaks a rule.
     pub fn see(&mut self, event: &Event) -> Option<BrokenInvariant> {
-        self.see_with(event, false)
-    }
-
-    /// See [`Rules::see_with`].
-    pub fn see_with(&mut self, event: &Event, denies: bool) -> Option<BrokenInvariant> {
         if let [only] = &mut self.groups[..] {
-            return only.see(event, denies);
+            return only.see(event);
         }
         let mut concerned =
             self.groups.iter_mut().filter(|group| group.concerns_group(&event.what));
-        let violation = concerned.find_map(|group| group.see(event, denies));
+        let violation = concerned.find_map(|group| group.see(event));
         violation.or_else(|| self.shards.as_mut()?.see(event))
     }
 
@@ -132,7 +127,7 @@ impl GroupRules {
         }
     }
 
-    fn see(&mut self, event: &Event, denies: bool) -> Option<BrokenInvariant> {
+    fn see(&mut self, event: &Event) -> Option<BrokenInvariant> {
         let Event { number, at, ref what, .. } = *event;
         let event = match self.numbers.start {
             0 => Cow::Borrowed(event),
@@ -141,7 +136,7 @@ impl GroupRules {
             }
         };
         self.situations.see(&event);
-        let mut violation = self.rules.see_with(&event, denies)?;
+        let mut violation = self.rules.see(&event)?;
         violation.what = self.group.with_names(&violation.what);
         Some(violation)
     }
@@ -151,7 +146,7 @@ impl GroupRules {
 fn to_group_event(what: &EventKind, first: usize) -> EventKind {
     let mut what = what.clone();
     match &mut what {
-        EventKind::Sent { call }
+        EventKind::Sent { call, .. }
         | EventKind::Planned { call, .. }
         | EventKind::Arrived { call, .. }
         | EventKind::Answered { call, .. }

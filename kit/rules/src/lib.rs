@@ -103,12 +103,6 @@ impl Rules {
     /// Some rules need every entry, commit index, snapshot and vote that passes between servers.
     /// They stop as soon as a message between servers has no fact.
     pub fn see(&mut self, event: &Event) -> Option<BrokenInvariant> {
-        self.see_with(event, false)
-    }
-
-    /// Like [`see`](Rules::see). `denies` says whether the event is a reply that denies the
-    /// previous entry of its request.
-    pub fn see_with(&mut self, event: &Event, denies: bool) -> Option<BrokenInvariant> {
         self.missing_facts.see(event);
         if self.is_broken {
             return None;
@@ -120,7 +114,7 @@ impl Rules {
             self.logs.pass_on_knowledge(what, now);
             return None;
         }
-        let claims = Claims { denies, term: self.terms.shown(now.by.server) };
+        let claims = Claims { denies: what.denies(), term: self.terms.shown(now.by.server) };
         let violation = facts::see(what, now)
             .or_else(|| self.votes.see(what, now, &self.logs))
             .or_else(|| self.terms.see(what, now))

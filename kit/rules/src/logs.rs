@@ -125,7 +125,7 @@ impl LogRules {
         self.pass_on_knowledge(what, now);
         let server = &mut self.servers[now.by.server];
         match *what {
-            EventKind::Sent { ref call } => return self.on_sent(call.fact.as_ref()?, now),
+            EventKind::Sent { ref call, .. } => return self.on_sent(call.fact.as_ref()?, now),
             EventKind::Arrived { ref call, arrival, .. } => {
                 server.on_arrived(call, arrival, claims.term, now)
             }
@@ -133,7 +133,7 @@ impl LogRules {
                 let handler = server.acknowledged.on_handler_returned(arrival)?;
                 return self.on_answered(&handler, fact.as_ref(), claims.denies, now);
             }
-            EventKind::Delivered { ref call, ref fact } => {
+            EventKind::Delivered { ref call, ref fact, .. } => {
                 self.on_delivered(call, fact.as_ref(), now)
             }
             EventKind::Saved { .. } => server.own_entries.saves += 1,

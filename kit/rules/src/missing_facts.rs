@@ -50,17 +50,17 @@ impl MissingFacts {
         if !self.has_seen_append_entries {
             self.see_before_append_entries(&event.what);
         }
-        if let (EventKind::Sent { call }, false) = (&event.what, self.has_seen_snapshot) {
+        if let (EventKind::Sent { call, .. }, false) = (&event.what, self.has_seen_snapshot) {
             self.see_before_snapshot(call);
         }
         match &event.what {
-            EventKind::Sent { call } => match &call.fact {
+            EventKind::Sent { call, .. } => match &call.fact {
                 Some(fact) => self.latest_term = self.latest_term.max(fact.term()),
                 None => add(&mut self.requests, call),
             },
             EventKind::Took { term, .. } => self.latest_term = self.latest_term.max(*term),
             EventKind::Answered { call, fact: None, .. }
-            | EventKind::Delivered { call, fact: None }
+            | EventKind::Delivered { call, fact: None, contents: None }
                 if call.fact.is_some() =>
             {
                 add(&mut self.replies, call);
@@ -80,7 +80,7 @@ impl MissingFacts {
                 self.may_have_leader = true;
                 self.may_have_one_member |= members.len() == 1;
             }
-            EventKind::Sent { call } => match (call.sender().map(|it| it.server), &call.fact) {
+            EventKind::Sent { call, .. } => match (call.sender().map(|it| it.server), &call.fact) {
                 (_, Some(Fact::RequestVote { .. })) => self.may_have_leader = true,
                 (Some(sender), Some(Fact::AppendEntries { .. })) => {
                     self.has_seen_append_entries = true;

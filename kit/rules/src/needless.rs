@@ -63,7 +63,7 @@ impl NeedlessElections {
                 None | Some(Fact::Other) => self.on_other_request(at_server.server, call),
                 Some(_) => {}
             },
-            EventKind::Answered { call, arrival, by, fact } => {
+            EventKind::Answered { call, arrival, by, fact, .. } => {
                 let arrival_times = self.arrival_times.remove(arrival);
                 let (Some(request), Some(reply), Some(at)) = (&call.fact, fact, arrival_times)
                 else {
@@ -75,7 +75,7 @@ impl NeedlessElections {
                     self.on_leader_message(by.server, call.sender(), request.term(), at);
                 }
             }
-            EventKind::Sent { call } => {
+            EventKind::Sent { call, .. } => {
                 if let (Some(by), Some(Fact::RequestVote { term, .. })) =
                     (call.sender(), &call.fact)
                 {

@@ -50,7 +50,7 @@ impl Situations {
             return;
         }
         match &event.what {
-            EventKind::Sent { call } => {
+            EventKind::Sent { call, .. } => {
                 self.known.number = self.known.number.max(call.number);
                 self.on_sent(call);
             }
@@ -60,7 +60,7 @@ impl Situations {
             EventKind::Arrived { call, arrival, at_server } => {
                 self.on_arrived(call, *arrival, *at_server);
             }
-            EventKind::Answered { call, arrival, by, fact } => {
+            EventKind::Answered { call, arrival, by, fact, .. } => {
                 if let Some(fact) = fact.as_ref().filter(|_| !call.is_to_itself()) {
                     self.on_answered(call, *by, fact);
                 }
@@ -68,7 +68,7 @@ impl Situations {
                     self.clients.on_answered(*arrival, &mut self.known);
                 }
             }
-            EventKind::Delivered { call, fact: Some(reply) } if !call.is_to_itself() => {
+            EventKind::Delivered { call, fact: Some(reply), .. } if !call.is_to_itself() => {
                 self.on_delivered(call, reply);
             }
             EventKind::Failed { call, why } => clients::on_failed(call, *why, &mut self.known),

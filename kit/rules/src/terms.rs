@@ -86,7 +86,7 @@ impl TermRules {
                 let kept = if self.persistence { server.promised } else { ObservedTerm::default() };
                 *server = ServerTerms { shown: kept, promised: kept, earlier_promise: kept };
             }
-            EventKind::Sent { call } => return server.on_sent(call.fact.as_ref()?, now),
+            EventKind::Sent { call, .. } => return server.on_sent(call.fact.as_ref()?, now),
             EventKind::Arrived { call, arrival, .. } if call.fact.is_some() => {
                 self.handlers.insert(*arrival, server.shown);
             }

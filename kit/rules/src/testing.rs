@@ -13,7 +13,7 @@ use trace::{Event, EventKind};
 pub(crate) fn check<R>(
     files: &[(&str, &str)],
     begin: impl Fn(&Header) -> R,
-    see: impl Fn(&mut R, &Event, bool) -> Option<BrokenInvariant>,
+    see: impl Fn(&mut R, &Event) -> Option<BrokenInvariant>,
     tells: impl Fn(&R, &str) -> Option<String>,
 ) {
     type Watched<R> = (R, Option<BrokenInvariant>);
@@ -25,11 +25,11 @@ pub(crate) fn check<R>(
         Some(broken) => broken.to_string(),
         None => tells(rules, expected).unwrap_or_else(|| "legal".to_owned()),
     };
-    let see = |(rules, broken): &mut Watched<R>, event: &Event, denies| {
-        let violation = see(rules, event, denies);
+    let see = |(rules, broken): &mut Watched<R>, event: &Event| {
+        let violation = see(rules, event);
         *broken = broken.take().or(violation);
     };
-    trace_text::check_with_denials(files, |header| (begin(header), None), see, found);
+    trace_text::check(files, |header| (begin(header), None), see, found);
 }
 
 pub(crate) fn options(header: &Header) -> Options {

@@ -23,9 +23,9 @@ fn a_rule_is_broken_or_all_is_legal() {
         ("missing_facts.txt", include_str!("missing_facts.txt")),
         ("votes.txt", include_str!("votes.txt")),
     ];
-    let see = |rules: &mut Rules, event: &Event, denies| {
+    let see = |rules: &mut Rules, event: &Event| {
         let was_broken = rules.is_broken;
-        let violation = rules.see_with(event, denies);
+        let violation = rules.see(event);
         assert!(violation.is_none() || !was_broken, "a second violation was reported");
         violation
     };
@@ -131,10 +131,17 @@ impl Draw {
         let (index, term, leads) = (self.number(), self.number(), self.dice.one_in(2));
         let arrival = self.dice.below(60) as u64;
         match self.dice.below(30) {
-            0..4 => EventKind::Sent { call },
+            0..4 => EventKind::Sent { call, contents: None },
             4..9 => EventKind::Arrived { call, arrival, at_server: server },
-            9..14 => EventKind::Answered { call, arrival, by: server, fact: self.fact() },
-            14..17 => EventKind::Delivered { call, fact: self.fact() },
+            9..14 => EventKind::Answered {
+                call,
+                arrival,
+                by: server,
+                fact: self.fact(),
+                contents: None,
+                denies: self.dice.one_in(2),
+            },
+            14..17 => EventKind::Delivered { call, fact: self.fact(), contents: None },
             17 => EventKind::Failed { call, why: Failure::RequestLost },
             18 => EventKind::Started { server },
             19 => EventKind::Crashed { server },
@@ -169,8 +176,8 @@ fn no_events_make_a_rule_panic() {
             let at = Duration::from_millis(draw.number());
             let event = Event { number, at, thread: None, what: draw.what() };
             situations.see(&event);
-            let claims = Claims { denies: draw.dice.one_in(2), term: draw.number() };
-            let violation = rules.see_with(&event, claims.denies);
+            let claims = Claims { denies: event.what.denies(), term: draw.number() };
+            let violation = rules.see(&event);
             // Continue, even if a rule was broken.
             rules.is_broken = false;
             broken += usize::from(violation.is_some_and(|broken| !broken.to_string().is_empty()));

@@ -89,7 +89,7 @@ impl VoteRules {
                 received_before_restart.extend(server.received.keys().copied());
                 *server = Voter { voted, received_before_restart, ..Voter::default() };
             }
-            EventKind::Sent { call } => return self.on_sent(call, now, logs),
+            EventKind::Sent { call, .. } => return self.on_sent(call, now, logs),
             EventKind::Answered { call, fact: Some(Fact::Vote { granted: true, .. }), .. } => {
                 let Some(Fact::RequestVote { term, .. }) = call.fact else { return None };
                 let candidate = call.sender()?.server;

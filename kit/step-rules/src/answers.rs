@@ -56,9 +56,7 @@ pub(crate) fn check<'r>(
         Fact::Vote { granted: true, .. } => exchange.granted(server, truth, agreement),
         Fact::Vote { granted: false, .. } => exchange.refused_vote(server, truth),
         Fact::Appended { matched: true, .. } => exchange.matched(truth),
-        Fact::Appended { .. } if truth.denials.contains(&answered) => {
-            exchange.denied(server, truth)
-        }
+        Fact::Appended { .. } if event.what.denies() => exchange.denied(server, truth),
         Fact::Appended { .. } => None,
         _ => exchange.follows(truth),
     };

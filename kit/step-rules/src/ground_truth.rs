@@ -21,8 +21,6 @@ pub(crate) struct GroundTruth<'r> {
     /// the indexes in the log.
     pub(crate) may_renumber: bool,
     pub(crate) members: Members,
-    /// The events in which a server denies a previous entry.
-    pub(crate) denials: &'r BTreeSet<u64>,
     /// The latest state of each server.
     pub(crate) states: Vec<Option<&'r State>>,
     /// For each term and server: the server's last state in that term.
@@ -53,7 +51,6 @@ impl<'r> GroundTruth<'r> {
             persistence: group.persistence,
             shows_candidates: steps.iter().any(|change| change.after.role == Role::Candidate),
             members: Members::of(group.events, &group.numbers),
-            denials: group.denials,
             states: vec![None; group.numbers.len()],
             states_by_term: SortedMap::new(),
             committed: SortedMap::new(),

@@ -8,7 +8,6 @@ use crate::{
     Departure, answers, commits, cut_short, duties, elections, logs, outputs, restarts, waits,
 };
 use course::{SortedMap, sorted};
-use std::collections::BTreeSet;
 use std::ops::Range;
 use trace::states::Record;
 use trace::{Call, Event, EventKind, Fact, Incarnation};
@@ -18,7 +17,6 @@ pub(crate) struct Group<'r> {
     pub(crate) numbers: Range<usize>,
     pub(crate) persistence: bool,
     pub(crate) events: &'r [Event],
-    pub(crate) denials: &'r BTreeSet<u64>,
     pub(crate) records: &'r [Record],
 }
 
@@ -39,18 +37,17 @@ impl<'r> Group<'r> {
         numbers: Range<usize>,
         persistence: bool,
         events: &'r [Event],
-        denials: &'r BTreeSet<u64>,
         records: &'r [Record],
     ) -> Group<'r> {
-        Group { numbers, persistence, events, denials, records }
+        Group { numbers, persistence, events, records }
     }
 
     /// Whether a message between its servers does not say what it means.
     pub(crate) fn lacks_facts(&self) -> bool {
         self.events.iter().any(|event| match &event.what {
-            EventKind::Sent { call } => self.is_inside(call) && call.fact.is_none(),
-            EventKind::Delivered { call, fact: None } => self.is_inside(call),
-            EventKind::Delivered { call, fact: Some(Fact::Other) } => {
+            EventKind::Sent { call, .. } => self.is_inside(call) && call.fact.is_none(),
+            EventKind::Delivered { call, fact: None, .. } => self.is_inside(call),
+            EventKind::Delivered { call, fact: Some(Fact::Other), .. } => {
                 // The reply to InstallSnapshot may be `Other`, if it answers only one piece.
                 matches!(call.fact, Some(Fact::RequestVote { .. } | Fact::AppendEntries { .. }))
             }
@@ -218,11 +215,11 @@ fn note_input<'r>(server: &mut Server<'r>, event: &'r Event, first: usize) {
             let arrival = *arrival;
             server.on_request(Request { arrived: number, arrival, answered: None, from, fact });
         }
-        EventKind::Sent { call } => server.last_call = server.last_call.max(call.number),
+        EventKind::Sent { call, .. } => server.last_call = server.last_call.max(call.number),
         EventKind::Answered { arrival, fact, .. } => {
             server.on_answer(number, *arrival, fact.as_ref())
         }
-        EventKind::Delivered { call, fact: Some(fact) } => {
+        EventKind::Delivered { call, fact: Some(fact), .. } => {
             let (Some(to), Some(request)) = (call.to, &call.fact) else { return };
             let reply = Reply { call: call.number, from: to - first, request, fact };
             server.on_reply(number, event.at.as_secs_f64(), reply);

@@ -55,7 +55,7 @@ impl<'r> IncarnationHistory<'r> {
                 EventKind::Started { .. } | EventKind::Restored { .. } => continue,
                 EventKind::Crashed { .. } => crashes.insert(server, number),
                 EventKind::Arrived { .. } => arrivals.insert(server, number),
-                EventKind::Sent { call } => Append::of_call(call).and_then(|append| {
+                EventKind::Sent { call, .. } => Append::of_call(call).and_then(|append| {
                     requests.entry(server).or_default().insert(append.term, number)
                 }),
                 _ => None,

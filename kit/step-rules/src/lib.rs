@@ -20,7 +20,6 @@
 
 use course::sorted;
 use group::Group;
-use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use trace::file::Header;
 use trace::states::{Record, State, StateLog, Step, Variable, ViewProblem};
@@ -213,13 +212,7 @@ impl Judgement {
 }
 
 /// Judges a run. Either list may be incomplete; then only the part that both have is judged.
-/// `denials` has the numbers of the events in which a server denies a previous entry.
-pub fn judge(
-    header: &Header,
-    events: &[Event],
-    denials: &BTreeSet<u64>,
-    records: &[Record],
-) -> Judgement {
+pub fn judge(header: &Header, events: &[Event], records: &[Record]) -> Judgement {
     if let Some(Record::Problem { place, problem }) = records.last() {
         return Judgement::BadView { place: place.clone(), problem: problem.clone() };
     }
@@ -231,7 +224,7 @@ pub fn judge(
     let (events, is_early) = recorded_part(events, records);
     let groups = header.all_groups().into_iter();
     let groups: Vec<Group> = groups
-        .map(|(_, numbers)| Group::new(numbers, header.persistence, events, denials, records))
+        .map(|(_, numbers)| Group::new(numbers, header.persistence, events, records))
         .collect();
     if groups.iter().any(Group::lacks_facts) {
         return Judgement::MissingFacts;

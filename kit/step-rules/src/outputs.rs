@@ -17,7 +17,7 @@ pub(crate) fn check<'r>(
 ) -> Option<Found<'r>> {
     let number = event.number;
     match event.what {
-        EventKind::Sent { ref call } => {
+        EventKind::Sent { ref call, .. } => {
             let fact = call.fact.as_ref().filter(|fact| **fact != Fact::Other)?;
             let fault = request(server, fact, number, agreement);
             let fault = fault.filter(|_| !may_hide_states(server, fact.term(), number));

@@ -2,7 +2,7 @@
 
 use crate::facts::{OUTCOMES, fact, shard_fact};
 use crate::words::{Words, entry, number};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 use trace::file::{Group, Header, name_parts};
@@ -13,8 +13,6 @@ pub(crate) struct EventBuilder {
     pub header: Header,
     /// The events of the last step.
     pub events: Vec<Event>,
-    /// The numbers of the events in which a server denies a previous entry.
-    pub denials: BTreeSet<u64>,
     /// Whether the servers start only when a line says so.
     starts_manually: bool,
     number: u64,
@@ -75,7 +73,7 @@ impl EventBuilder {
             return self.message(from, Words::of(request));
         }
         if let Some(text) = line.strip_prefix("-- ") {
-            self.see(EventKind::Step { text: text.to_owned() });
+            self.see(EventKind::Step { text: text.to_owned(), label: None, about: None });
             return Ok(());
         }
         let mut words = Words::of(line);
@@ -83,7 +81,7 @@ impl EventBuilder {
             let (evidence, index) =
                 (words.list()?, words.take_after("index").map(number).transpose()?);
             let text = words.rest().collect::<Vec<_>>().join(" ");
-            self.see(EventKind::Violated { text, evidence, index });
+            self.see(EventKind::Violated { text, evidence, index, about: None, cause: None });
             return Ok(());
         }
         if let Some(message) = self.named.get(words.first()).cloned() {
@@ -101,12 +99,16 @@ impl EventBuilder {
         if let Some(client) = words.take_after("client") {
             let (client, does) = (number(client)?, words.next()?);
             match does {
-                "called" => self.see(EventKind::Called { client, operation: String::new() }),
+                "called" => {
+                    self.see(EventKind::Called { client, operation: String::new(), about: None })
+                }
                 "appends" => {
                     let operation = format!("append {:?}", words.next()?);
-                    self.see(EventKind::Called { client, operation })
+                    self.see(EventKind::Called { client, operation, about: None })
                 }
-                "returned" => self.see(EventKind::Returned { client, result: String::new() }),
+                "returned" => {
+                    self.see(EventKind::Returned { client, result: String::new(), about: None })
+                }
                 _ => return Err(format!("unknown client event {does:?}")),
             }
             return words.end();
@@ -169,7 +171,7 @@ impl EventBuilder {
             "logged" => {
                 let (server, text) = (self.header.server_name(server.server), words.rest());
                 let (topic, text) = ("raft".to_owned(), text.collect::<Vec<_>>().join(" "));
-                self.see(EventKind::Logged { server: Some(server), topic, text });
+                self.see(EventKind::Logged { server: Some(server), topic, text, about: None });
                 return Ok(());
             }
             verb => EventKind::Sharded { server, did: shard_fact(verb, &mut words)? },
@@ -202,14 +204,18 @@ impl EventBuilder {
         if let Some(sender) = call.sender().filter(|_| is_saved) {
             self.save(sender);
         }
-        self.see(EventKind::Sent { call: call.clone() });
+        self.see(EventKind::Sent { call: call.clone(), contents: None });
         let mut message = Message { call, arrived: (0, to) };
         if !outcome.first().is_empty() {
             message.arrived = self.arrive(&message.call);
         }
         if !["", "arrived"].contains(&outcome.first()) {
             let reply = self.answer(&message, outcome, is_saved)?;
-            self.see(EventKind::Delivered { call: message.call.clone(), fact: reply });
+            self.see(EventKind::Delivered {
+                call: message.call.clone(),
+                fact: reply,
+                contents: None,
+            });
         }
         if !name.is_empty() {
             self.named.insert(name.to_owned(), message);
@@ -238,7 +244,7 @@ impl EventBuilder {
             }
             "delivered" => {
                 let fact = self.reply(&message, words)?;
-                self.see(EventKind::Delivered { call, fact });
+                self.see(EventKind::Delivered { call, fact, contents: None });
                 return Ok(());
             }
             "lost" => {
@@ -293,8 +299,9 @@ impl EventBuilder {
             arrival,
             by,
             fact: fact.clone(),
+            contents: None,
+            denies,
         });
-        self.denials.extend(denies.then_some(self.number));
         Ok(fact)
     }
 

@@ -65,8 +65,7 @@ struct Case {
 }
 
 enum Step {
-    /// An event, and whether it is a denial.
-    Event(Event, bool),
+    Event(Event),
     /// The number of a line, and the result that it expects after the events so far.
     Holds(usize, String),
 }
@@ -83,19 +82,6 @@ pub fn check<W>(
     see: impl Fn(&mut W, &Event),
     found: impl Fn(&W, &str) -> String,
 ) {
-    check_with_denials(files, begin, |watcher, event, _| see(watcher, event), found);
-}
-
-/// Like [`check`], but `see` also learns whether the event denies a previous entry.
-///
-/// # Panics
-/// As [`check`] does.
-pub fn check_with_denials<W>(
-    files: &[(&str, &str)],
-    begin: impl Fn(&Header) -> W,
-    see: impl Fn(&mut W, &Event, bool),
-    found: impl Fn(&W, &str) -> String,
-) {
     let mut wrong = String::new();
     for (file, text) in files {
         let cases = cases(text);
@@ -103,7 +89,7 @@ pub fn check_with_denials<W>(
             let mut watcher = begin(&case.header);
             for step in case.steps {
                 match step {
-                    Step::Event(event, denies) => see(&mut watcher, &event, denies),
+                    Step::Event(event) => see(&mut watcher, &event),
                     Step::Holds(line, expected) => {
                         let found = found(&watcher, &expected);
                         if !matches_pattern(&found, &expected) {
@@ -127,10 +113,10 @@ pub fn trace(steps: &str) -> Trace {
     let lines: Vec<Line> = (1..).zip(steps.lines().map(|line| line.trim().to_owned())).collect();
     let (header, steps) = run(&lines).unwrap_or_else(|(line, problem)| panic!("{line}: {problem}"));
     let event = |step| match step {
-        Step::Event(event, _) => Some(event),
+        Step::Event(event) => Some(event),
         Step::Holds(..) => None,
     };
-    Trace { header, events: steps.into_iter().filter_map(event).collect(), cut_off: None }
+    Trace::new(header, steps.into_iter().filter_map(event).collect())
 }
 
 /// Parses the cases in a file's text. An error contains the number of its line.
@@ -194,7 +180,7 @@ fn run(lines: &[Line]) -> Result<(Header, Vec<Step>), Line> {
         }
     }
     maker.begin();
-    let mut steps: Vec<Step> = take_events(&mut maker).collect();
+    let mut steps: Vec<Step> = maker.events.drain(..).map(Step::Event).collect();
     for (number, line) in rest {
         if let Some(holds) = line.strip_prefix("=> ") {
             steps.push(Step::Holds(number, holds.to_owned()));
@@ -202,17 +188,10 @@ fn run(lines: &[Line]) -> Result<(Header, Vec<Step>), Line> {
             steps.clear();
         } else if !line.is_empty() {
             maker.step(line).map_err(|problem| (number, problem))?;
-            steps.extend(take_events(&mut maker));
+            steps.extend(maker.events.drain(..).map(Step::Event));
         }
     }
     Ok((maker.header, steps))
-}
-
-fn take_events(maker: &mut EventBuilder) -> impl Iterator<Item = Step> {
-    maker.events.drain(..).map(|event| {
-        let denies = maker.denials.contains(&event.number);
-        Step::Event(event, denies)
-    })
 }
 
 /// Whether a string matches the expected one, in which `..` stands for anything.

@@ -44,11 +44,11 @@ pub fn states(events: &[Event]) -> Vec<Record> {
             (EventKind::Arrived { .. } | EventKind::Delivered { .. }, Some(server)) => {
                 servers.entry(server.server).or_default().message = Some(number);
             }
-            (EventKind::Step { text }, _) if text == "stall" => {
+            (EventKind::Step { text, .. }, _) if text == "stall" => {
                 let at = event.at.as_secs_f64();
                 records.push(Record::Stall { at, until: at + 10.0 });
             }
-            (EventKind::Step { text }, _) => {
+            (EventKind::Step { text, .. }, _) => {
                 let words: Vec<&str> = text.split(' ').collect();
                 let server = words[0].strip_prefix('S').and_then(|number| number.parse().ok());
                 if let Some(shown) = server.and_then(|server| servers.get_mut(&server)) {

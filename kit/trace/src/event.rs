@@ -1,10 +1,15 @@
 //! The events that can happen in a test.
 
+mod queries;
+
+use crate::about::About;
 use crate::fact::Fact;
+use crate::file::StepLabel;
 use crate::shards::ShardFact;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 use std::borrow::Cow;
 use std::fmt;
+use std::ops::Not;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -76,129 +81,16 @@ pub enum Failure {
     GaveUp,
 }
 
-impl EventKind {
-    /// A number that is the same in a run and in its replay. `None` for an event that only readers
-    /// need, which a run may leave out. The contents of a message are compared elsewhere.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn digest(&self) -> Option<u64> {
-        let (kind, first, second) = match self {
-            EventKind::Planned { duplicate: None, .. }
-            | EventKind::Step { .. }
-            | EventKind::Violated { .. }
-            | EventKind::Logged { .. } => return None,
-            EventKind::Sent { call } => (0, call.to.unwrap_or(0) as u64, call.rpc.len() as u64),
-            EventKind::Planned { call, .. } => (1, call.number, 0),
-            EventKind::Arrived { call, .. } => (2, call.number, 0),
-            EventKind::Answered { call, .. } => (3, call.number, 0),
-            EventKind::Delivered { call, .. } => (4, call.number, 0),
-            EventKind::Failed { call, why } => (5, call.number, *why as u64),
-            EventKind::Started { server } => (6, server.server as u64, 0),
-            EventKind::Crashed { server } => (7, server.server as u64, 0),
-            EventKind::Connected { server } => (8, *server as u64, 0),
-            EventKind::Disconnected { server } => (9, *server as u64, 0),
-            EventKind::Saved { state_bytes, snapshot_bytes, .. } => {
-                (10, *state_bytes as u64, *snapshot_bytes as u64)
-            }
-            EventKind::Took { index, term, .. } => (11, *index, *term),
-            EventKind::AskedMembers { members, .. } => (12, members.len() as u64, 0),
-            EventKind::AnsweredMembers { entry, .. } => (13, entry.unwrap_or_default().0, 0),
-            EventKind::Restored { index, .. } => (14, *index, 0),
-            EventKind::Applied { index, .. } => (15, *index, 0),
-            EventKind::TookSnapshot { index, .. } => (16, *index, 0),
-            EventKind::AppliedSnapshot { index, .. } => (17, *index, 0),
-            EventKind::Said { term, leads, .. } => (18, *term, *leads as u64),
-            EventKind::Sharded { server, .. } => (19, server.server as u64, 0),
-            EventKind::Called { client, .. } => (20, *client as u64, 0),
-            EventKind::Returned { client, .. } => (21, *client as u64, 0),
-        };
-        Some(kind ^ first.rotate_left(8) ^ second.rotate_left(36))
-    }
-
-    /// Returns the call that this event belongs to, if any.
-    #[must_use]
-    #[inline]
-    pub fn call(&self) -> Option<&Call> {
-        match self {
-            EventKind::Sent { call }
-            | EventKind::Planned { call, .. }
-            | EventKind::Arrived { call, .. }
-            | EventKind::Answered { call, .. }
-            | EventKind::Delivered { call, .. }
-            | EventKind::Failed { call, .. } => Some(call),
-            _ => None,
-        }
-    }
-
-    /// Returns the server that acts in this event, or that a message reaches. `None` for clients
-    /// and the test, which also connects the servers.
-    #[must_use]
-    #[inline]
-    pub fn incarnation(&self) -> Option<Incarnation> {
-        match self {
-            EventKind::Sent { call }
-            | EventKind::Planned { call, .. }
-            | EventKind::Delivered { call, .. }
-            | EventKind::Failed { call, .. } => call.sender(),
-            EventKind::Arrived { at_server: server, .. }
-            | EventKind::Answered { by: server, .. }
-            | EventKind::Started { server }
-            | EventKind::Crashed { server }
-            | EventKind::Saved { server, .. }
-            | EventKind::Took { server, .. }
-            | EventKind::AskedMembers { server, .. }
-            | EventKind::AnsweredMembers { server, .. }
-            | EventKind::Restored { server, .. }
-            | EventKind::Applied { server, .. }
-            | EventKind::TookSnapshot { server, .. }
-            | EventKind::AppliedSnapshot { server, .. }
-            | EventKind::Said { server, .. }
-            | EventKind::Sharded { server, .. } => Some(*server),
-            _ => None,
-        }
-    }
-
-    /// Returns the number of the server that this event is about.
-    #[must_use]
-    #[inline]
-    pub fn server(&self) -> Option<usize> {
-        match self {
-            EventKind::Connected { server } | EventKind::Disconnected { server } => Some(*server),
-            _ => self.incarnation().map(|it| it.server),
-        }
-    }
-
-    /// Whether this event is part of a run's outcome. Two runs with the same milestones have the
-    /// same outcome, even if their messages took different times.
-    #[must_use]
-    pub fn is_milestone(&self) -> bool {
-        matches!(
-            self,
-            EventKind::Started { .. }
-                | EventKind::Crashed { .. }
-                | EventKind::Connected { .. }
-                | EventKind::Disconnected { .. }
-                | EventKind::Took { .. }
-                | EventKind::AnsweredMembers { .. }
-                | EventKind::Said { .. }
-                | EventKind::Applied { .. }
-                | EventKind::AppliedSnapshot { .. }
-        )
-    }
-
-    /// Whether this event may still describe the current state long after it happened. A shard may
-    /// stay where it is for a long time, and no message shows where.
-    #[must_use]
-    pub fn stays_relevant(&self) -> bool {
-        matches!(self, EventKind::Sharded { did, .. } if !matches!(did, ShardFact::Wrote { .. }))
-    }
-}
-
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "what", rename_all = "snake_case")]
 pub enum EventKind {
     /// A request is sent: `call` was entered.
-    Sent { call: Arc<Call> },
+    Sent {
+        call: Arc<Call>,
+        /// The shortened contents. If the call has a fact, only the watchers get them.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        contents: Option<String>,
+    },
     /// The network has decided how to treat a call. All delays are in seconds.
     Planned {
         call: Arc<Call>,
@@ -223,6 +115,12 @@ pub enum EventKind {
         /// The content of the reply, if its type provides it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         fact: Option<Fact>,
+        /// The shortened contents. If the call has a fact, only the watchers get them.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        contents: Option<String>,
+        /// Whether the reply says that its sender lacks the previous entry of the request.
+        #[serde(default, skip_serializing_if = "Not::not")]
+        denies: bool,
     },
     /// A reply is delivered: `call` is about to return it.
     Delivered {
@@ -230,6 +128,9 @@ pub enum EventKind {
         /// The content of the reply, if its type provides it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         fact: Option<Fact>,
+        /// The reader of a file copies these from the answer.
+        #[serde(skip)]
+        contents: Option<String>,
     },
     /// A call returns without a reply.
     Failed { call: Arc<Call>, why: Failure },
@@ -271,12 +172,28 @@ pub enum EventKind {
 
     /// A client of the service begins an operation. The text is the one that the test logs, or
     /// empty if events are not kept.
-    Called { client: usize, operation: String },
+    Called {
+        client: usize,
+        operation: String,
+        #[serde(default, deserialize_with = "if_known", skip_serializing_if = "Option::is_none")]
+        about: Option<Box<About>>,
+    },
     /// A client's operation has returned. `result` is also the text that the test logs.
-    Returned { client: usize, result: String },
+    Returned {
+        client: usize,
+        result: String,
+        #[serde(default, deserialize_with = "if_known", skip_serializing_if = "Option::is_none")]
+        about: Option<Box<About>>,
+    },
 
     /// The test does something: a step of its scenario, a change to the network, or a check.
-    Step { text: String },
+    Step {
+        text: String,
+        #[serde(flatten)]
+        label: Option<StepLabel>,
+        #[serde(default, deserialize_with = "if_known", skip_serializing_if = "Option::is_none")]
+        about: Option<Box<About>>,
+    },
     /// A property was violated.
     Violated {
         text: String,
@@ -286,10 +203,21 @@ pub enum EventKind {
         /// The index of the log entry concerned, if there is one.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         index: Option<u64>,
+        #[serde(default, deserialize_with = "if_known", skip_serializing_if = "Option::is_none")]
+        about: Option<Box<About>>,
+        /// The id of the check that has failed.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        cause: Option<String>,
     },
     /// A line of the log, recorded only if a log is written. `server` is the one whose thread
     /// logged it.
-    Logged { server: Option<String>, topic: String, text: String },
+    Logged {
+        server: Option<String>,
+        topic: String,
+        text: String,
+        #[serde(default, deserialize_with = "if_known", skip_serializing_if = "Option::is_none")]
+        about: Option<Box<About>>,
+    },
 }
 
 /// These functions are not generic, so that serde's code for events is compiled only in this crate.
@@ -304,6 +232,11 @@ impl EventKind {
     pub fn from_json(json: &[u8]) -> Result<EventKind, serde_json::Error> {
         serde_json::from_slice(json)
     }
+}
+
+/// Values that another version has written are left out, and the event keeps its text.
+fn if_known<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Box<About>>, D::Error> {
+    Ok(About::deserialize(from).ok().map(Box::new))
 }
 
 /// Stores a duration as a number of seconds. It is exact to the nanosecond for several days.
@@ -329,6 +262,12 @@ impl Call {
             Some(Party::Server(incarnation)) => Some(incarnation),
             _ => None,
         }
+    }
+
+    /// Only Raft's messages have facts that describe them.
+    #[must_use]
+    pub fn is_described_by_fact(&self) -> bool {
+        !matches!(self.fact, None | Some(Fact::Other))
     }
 
     /// Whether a server sends this to itself.

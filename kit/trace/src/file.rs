@@ -7,7 +7,7 @@
 //! The functions that read are `#[inline]`, so that only a crate that calls them compiles the
 //! parser. The tests never do, and their optimized build would take much longer.
 
-pub use crate::annotated::{AnnotatedTrace, Extras};
+use crate::about::About;
 use crate::event::{Event, EventKind};
 pub use crate::group::{Group, Header, name_parts, selects_server};
 use crate::states;
@@ -37,7 +37,7 @@ struct FirstLine {
     format_version: u32,
     #[serde(flatten)]
     header: Header,
-    /// See [`AnnotatedTrace::thinned`].
+    /// See [`Trace::thinned`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     thinned: Vec<RangeInclusive<u64>>,
 }
@@ -56,6 +56,15 @@ pub struct Trace {
     /// The problem that ended reading early, if the file is damaged or incomplete. `events`
     /// contains everything before it.
     pub cut_off: Option<String>,
+    /// Whether the file records a failure in a damaged line, or after one.
+    pub has_unread_failure: bool,
+    /// The shortened contents of each request that no fact describes, by the number of its call.
+    pub requests: BTreeMap<u64, String>,
+    /// The records of the file of states that belongs to the events, if there is one.
+    pub states: Vec<states::Record>,
+    /// The ranges of event numbers in which only routine may be missing, such as Raft's messages.
+    /// No operation of a client and no request or reply of a service is missing in them.
+    pub thinned: Vec<RangeInclusive<u64>>,
 }
 
 /// What a step of the test does, so that readers need not interpret its text.
@@ -69,6 +78,43 @@ pub struct StepLabel {
 }
 
 impl Trace {
+    /// Gives each delivered reply the contents of its answer, unless a duplicate of its request got
+    /// another answer.
+    #[must_use]
+    pub fn new(header: Header, mut events: Vec<Event>) -> Trace {
+        let (mut requests, mut answers) = (BTreeMap::new(), BTreeMap::new());
+        for event in &mut events {
+            match &mut event.what {
+                EventKind::Sent { call, contents: Some(text) } => {
+                    requests.insert(call.number, text.clone());
+                }
+                EventKind::Answered { call, contents: Some(text), .. } => {
+                    let answer = answers.entry(call.number).or_insert_with(|| Some(text.clone()));
+                    answer.take_if(|first| first != text);
+                }
+                EventKind::Delivered { call, contents, .. } => {
+                    *contents = answers.remove(&call.number).flatten();
+                }
+                _ => {}
+            }
+        }
+        let (states, thinned) = (Vec::new(), Vec::new());
+        Trace {
+            header,
+            events,
+            cut_off: None,
+            has_unread_failure: false,
+            requests,
+            states,
+            thinned,
+        }
+    }
+
+    /// Returns the values of all events that have any, with the numbers of the events.
+    pub fn about(&self) -> impl DoubleEndedIterator<Item = (u64, &About)> + Clone {
+        self.events.iter().filter_map(|event| Some((event.number, event.what.about()?)))
+    }
+
     /// Returns the number of the run's events that the file lacks. Runs on real threads keep only
     /// some of their events.
     #[must_use]
@@ -87,7 +133,7 @@ impl<W: Write> Writer<W> {
         Writer::begin_thinned(out, header, Vec::new(), limit)
     }
 
-    /// Like [`begin`](Writer::begin), for a file with [`AnnotatedTrace::thinned`] ranges.
+    /// Like [`begin`](Writer::begin), for a file with [`Trace::thinned`] ranges.
     #[doc(hidden)]
     pub fn begin_thinned(
         mut out: W,
@@ -104,17 +150,7 @@ impl<W: Write> Writer<W> {
     /// Writes an event. After a failure, or when the limit is reached, this event and all later
     /// ones are omitted.
     pub fn write(&mut self, event: &Event) {
-        self.write_with_label(event, None);
-    }
-
-    /// Like [`write`](Writer::write), and adds the label of a step.
-    pub fn write_with_label(&mut self, event: &Event, label: Option<&StepLabel>) {
-        self.write_annotated(event, &Extras { label: label.cloned(), ..Extras::default() });
-    }
-
-    #[doc(hidden)]
-    pub fn write_annotated(&mut self, event: &Event, extras: &Extras) {
-        let Some(line) = line(event, extras) else { return };
+        let Some(line) = line(event) else { return };
         if line.len() > self.left || self.out.write_all(&line).is_err() {
             self.left = 0;
         }
@@ -129,15 +165,8 @@ impl<W: Write> Writer<W> {
 
 /// Returns an event's line. Not generic, for the same reason as
 /// [`EventKind::to_json`](crate::EventKind::to_json).
-fn line(event: &Event, extras: &Extras) -> Option<Vec<u8>> {
-    #[derive(Serialize)]
-    struct Line<'l> {
-        #[serde(flatten)]
-        event: &'l Event,
-        #[serde(flatten)]
-        extras: &'l Extras,
-    }
-    let mut line = serde_json::to_vec(&Line { event, extras }).ok()?;
+fn line(event: &Event) -> Option<Vec<u8>> {
+    let mut line = serde_json::to_vec(event).ok()?;
     line.push(b'\n');
     Some(line)
 }
@@ -148,22 +177,6 @@ fn line(event: &Event, extras: &Extras) -> Option<Vec<u8>> {
 /// If the file cannot be read, is not a trace, or has another version of the format.
 #[inline]
 pub fn read(path: &Path) -> io::Result<Trace> {
-    Ok(read_from(BufReader::new(File::open(path)?))?.trace)
-}
-
-/// Like [`read_annotated`], for a trace that another program prints.
-#[doc(hidden)]
-#[inline]
-pub fn read_standard_input() -> io::Result<AnnotatedTrace> {
-    read_from(io::stdin().lock())
-}
-
-/// Reads a trace with the labels of its steps and the contents of its messages.
-///
-/// # Errors
-/// Returns the errors that [`read`] returns.
-#[inline]
-pub fn read_annotated(path: &Path) -> io::Result<AnnotatedTrace> {
     let mut trace = read_from(BufReader::new(File::open(path)?))?;
     // Other files of events in a run's folder belong to other runs.
     if path.ends_with(NAME) {
@@ -173,13 +186,16 @@ pub fn read_annotated(path: &Path) -> io::Result<AnnotatedTrace> {
     Ok(trace)
 }
 
-/// Like [`read_annotated`], but parses only the lines that are wanted, and reads no states.
+/// Like [`read`], for a trace that another program prints.
+#[inline]
+pub fn read_standard_input() -> io::Result<Trace> {
+    read_from(io::stdin().lock())
+}
+
+/// Like [`read`], but parses only the lines that are wanted, and reads no states.
 #[doc(hidden)]
 #[inline]
-pub fn read_chosen(
-    path: &Path,
-    is_wanted: &mut dyn FnMut(&[u8]) -> bool,
-) -> io::Result<AnnotatedTrace> {
+pub fn read_chosen(path: &Path, is_wanted: &mut dyn FnMut(&[u8]) -> bool) -> io::Result<Trace> {
     read_lines(BufReader::new(File::open(path)?), is_wanted)
 }
 
@@ -212,14 +228,11 @@ fn read_line(file: impl BufRead, number: u64) -> io::Result<Option<Vec<u8>>> {
     Ok(Some(line))
 }
 
-fn read_from(file: impl BufRead) -> io::Result<AnnotatedTrace> {
+fn read_from(file: impl BufRead) -> io::Result<Trace> {
     read_lines(file, &mut |_| true)
 }
 
-fn read_lines(
-    file: impl BufRead,
-    is_wanted: &mut dyn FnMut(&[u8]) -> bool,
-) -> io::Result<AnnotatedTrace> {
+fn read_lines(file: impl BufRead, is_wanted: &mut dyn FnMut(&[u8]) -> bool) -> io::Result<Trace> {
     let is_too_long = |error: &io::Error| error.kind() == io::ErrorKind::InvalidData;
     let mut lines = lines(file);
     let (number, first) = match lines.next().unwrap_or(Ok((1, Vec::new()))) {
@@ -228,15 +241,14 @@ fn read_lines(
     }?;
     let FirstLine { header, thinned, .. } =
         read_header(&first, number).map_err(io::Error::other)?;
-    let mut trace = AnnotatedTrace::from(Trace { header, events: Vec::new(), cut_off: None });
-    trace.thinned = thinned;
-    let mut answers = BTreeMap::new();
+    let mut events = Vec::new();
+    let (mut cut_off, mut has_unread_failure) = (None, false);
     while let Some(line) = lines.next() {
         let (problem, damaged) = match line {
             Ok((_, line)) if !is_wanted(&line) => continue,
             Ok((number, line)) => match serde_json::from_slice(&line) {
                 Ok(event) => {
-                    trace.add(event, &line, &mut answers);
+                    events.push(event);
                     continue;
                 }
                 Err(error) => (format!("line {number} is not an event ({error})"), line),
@@ -245,16 +257,16 @@ fn read_lines(
             Err(error) => return Err(error),
         };
         let failure = unread_failure(&damaged, lines);
-        trace.has_unread_failure = failure.is_some();
-        trace.trace.cut_off = Some(format!(
+        has_unread_failure = failure.is_some();
+        cut_off = Some(format!(
             "{problem}: the file is truncated or damaged there. The {} events before it were \
              read{}",
-            trace.events.len(),
+            events.len(),
             failure.unwrap_or_default()
         ));
         break;
     }
-    Ok(trace)
+    Ok(Trace { cut_off, has_unread_failure, thinned, ..Trace::new(header, events) })
 }
 
 /// Returns a sentence about a failure that the damaged line or a later one records. Without it,

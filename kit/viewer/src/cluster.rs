@@ -192,7 +192,7 @@ impl ClusterState {
         }
         let Some(server) = event.what.incarnation().and_then(|it| self.of(it)) else { return };
         match &event.what {
-            EventKind::Sent { call } => {
+            EventKind::Sent { call, .. } => {
                 if let Some(fact) = plausible_fact(&call.fact) {
                     self.change(server, |it| {
                         server_updates::on_request_sent(it, fact, server, call.to)
@@ -207,7 +207,7 @@ impl ClusterState {
                     self.on_answered(server, request, reply, (arrived, event.number));
                 }
             }
-            EventKind::Delivered { call, fact } => {
+            EventKind::Delivered { call, fact, .. } => {
                 if let (Some(request), Some(reply)) =
                     (plausible_fact(&call.fact), plausible_fact(fact))
                 {

@@ -13,7 +13,7 @@ use past::{causal_past, turning_points};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Range, RangeInclusive};
 use std::time::Duration;
-use trace::file::{AnnotatedTrace, Header};
+use trace::file::{Header, Trace};
 use trace::{Entries as _, Event, EventKind, Failure, Role, Server};
 
 mod lines;
@@ -102,24 +102,16 @@ pub enum FailureFocus<'f> {
 
 impl RunEnding {
     /// Returns the ending of a test that failed at this time.
-    pub fn of(
-        trace: &AnnotatedTrace,
-        explained: FailureFocus<'_>,
-        failed_at: Duration,
-    ) -> RunEnding {
+    pub fn of(trace: &Trace, explained: FailureFocus<'_>, failed_at: Duration) -> RunEnding {
         RunEnding::new(trace, Some(explained), failed_at)
     }
 
     /// Returns only the servers and the shards, which takes much less time.
-    pub fn without_events(trace: &AnnotatedTrace, failed_at: Duration) -> RunEnding {
+    pub fn without_events(trace: &Trace, failed_at: Duration) -> RunEnding {
         RunEnding::new(trace, None, failed_at)
     }
 
-    fn new(
-        trace: &AnnotatedTrace,
-        explained: Option<FailureFocus<'_>>,
-        failed_at: Duration,
-    ) -> RunEnding {
+    fn new(trace: &Trace, explained: Option<FailureFocus<'_>>, failed_at: Duration) -> RunEnding {
         let events = &trace.events[..end_of_run(&trace.events, failed_at)];
         // A history is checked after the servers were shut down, so their state before that is
         // shown.

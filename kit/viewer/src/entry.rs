@@ -7,7 +7,7 @@ use crate::views::{Change, StepNotes, Views};
 use crate::words;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
-use trace::file::{AnnotatedTrace, Header, name_parts};
+use trace::file::{Header, Trace, name_parts};
 use trace::{Call, Event, EventKind, Fact, Party, ShardFact};
 
 /// One thing that happened, in words.
@@ -49,7 +49,7 @@ const EVIDENCE_TOPIC: &str = "evidence";
 
 impl Entry {
     /// Returns the entries of a trace, in order.
-    pub fn of_trace(trace: &AnnotatedTrace, notes: Option<&dyn StepNotes>) -> Vec<Entry> {
+    pub fn of_trace(trace: &Trace, notes: Option<&dyn StepNotes>) -> Vec<Entry> {
         let evidence: BTreeSet<u64> = trace.events.iter().flat_map(evidence).copied().collect();
         let mut entries: Vec<Entry> = Vec::new();
         let mut action: Option<ShardAction> = None;
@@ -58,7 +58,7 @@ impl Entry {
         let mut second_copies = SecondCopies::default();
         for event in &trace.events {
             second_copies.see(event);
-            let key = keys.of(event, trace);
+            let key = keys.of(event);
             while let Some(change) = views.next_before(event) {
                 entries.push(Entry::of_change(&change, event, &trace.header));
                 action = None;
@@ -98,7 +98,7 @@ impl Entry {
 
     /// Returns the entry of an event, unless another event says the same. A message is shown when
     /// it arrives, and when the sender learns of its reply or its loss.
-    fn of_event(event: &Event, trace: &AnnotatedTrace) -> Option<Entry> {
+    fn of_event(event: &Event, trace: &Trace) -> Option<Entry> {
         let header = &trace.header;
         let topic = match &event.what {
             EventKind::Arrived { call, .. }
@@ -178,15 +178,15 @@ struct Keys<'t> {
 
 impl<'t> Keys<'t> {
     /// Takes the next event, and returns its key.
-    fn of(&mut self, event: &Event, trace: &'t AnnotatedTrace) -> Option<&'t str> {
+    fn of(&mut self, event: &'t Event) -> Option<&'t str> {
         match &event.what {
             EventKind::Called { client, .. } => {
-                let key = trace.about.get(&event.number)?.key()?;
+                let key = event.what.about()?.key()?;
                 self.of_clients.insert(*client, key);
                 Some(key)
             }
             EventKind::Returned { client, .. } => self.of_clients.remove(client),
-            EventKind::Sent { call } => {
+            EventKind::Sent { call, .. } => {
                 let Party::Client(client) = call.from? else { return None };
                 Some(self.of_calls.entry(call.number).or_insert(self.of_clients.get(&client)?))
             }

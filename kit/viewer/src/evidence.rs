@@ -44,7 +44,7 @@ pub fn requests_between(events: &[Event]) -> Vec<RequestBetween> {
     let (mut found, mut acknowledged) = (Vec::new(), (0, 0));
     for event in events.iter().take_while(|event| event.number <= last) {
         match &event.what {
-            EventKind::Sent { call } if call.to == Some(accused) => {
+            EventKind::Sent { call, .. } if call.to == Some(accused) => {
                 sent.insert(call.number, (event.number, event.at));
             }
             EventKind::Arrived { call, arrival, at_server }

@@ -32,7 +32,7 @@ use serde::Serialize;
 use serde_json::Value;
 use std::rc::Rc;
 use std::time::Duration;
-use trace::file::{AnnotatedTrace, Trace};
+use trace::file::Trace;
 use trace::{Event, EventKind};
 
 /// The maximum size of a page.
@@ -48,11 +48,11 @@ const AFTER_THE_FAILURE: Duration = Duration::from_millis(500);
 #[derive(Debug, Clone, Default)]
 pub struct Picture {
     /// The events of the test.
-    pub trace: Option<AnnotatedTrace>,
+    pub trace: Option<Trace>,
     /// What is known about the steps in its states.
     pub notes: Option<Rc<dyn StepNotes>>,
     /// The events of a run that passed and began in the same way.
-    pub passing: Option<AnnotatedTrace>,
+    pub passing: Option<Trace>,
     /// The history of the clients' operations, as `linear` writes it.
     pub history: Option<Value>,
     /// Why the test failed, if no event says so.
@@ -112,7 +112,7 @@ impl Picture {
     }
 
     fn max_event_count(&self) -> usize {
-        let events = |trace: &Option<AnnotatedTrace>| {
+        let events = |trace: &Option<Trace>| {
             trace.as_ref().map_or(0, |trace| trace.events.len() + trace.states.len())
         };
         events(&self.trace).max(events(&self.passing)).max(1)
@@ -144,7 +144,7 @@ impl Picture {
         if let Some(count) = left_out.filter(|count| *count > 0) {
             notices.push(format!("The history is shown without {count} of its operations"));
         }
-        let wrong = self.trace.as_deref().and_then(wrong_operation);
+        let wrong = self.trace.as_ref().and_then(wrong_operation);
         let commentary = &self.commentary;
         let wrong_result = runs.first().and_then(|run| run.row_of(wrong?));
         let failure = runs.first().and_then(PageRun::violation).or_else(|| self.failure.clone());
@@ -172,9 +172,9 @@ fn end_time(trace: &Trace) -> Duration {
 }
 
 /// Returns the beginning of a trace.
-fn truncated_at(trace: &AnnotatedTrace, end: Duration) -> AnnotatedTrace {
+fn truncated_at(trace: &Trace, end: Duration) -> Trace {
     let mut beginning = trace.clone();
-    beginning.trace.events.retain(|event| event.at <= end);
+    beginning.events.retain(|event| event.at <= end);
     beginning
 }
 

@@ -3,7 +3,7 @@
 //! servers down.
 
 use course::{SortedSet, StepKind, legacy};
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use trace::{Event, EventKind};
 
 /// If a step announces an event, the event is among this many events after the step. It is not
@@ -11,27 +11,27 @@ use trace::{Event, EventKind};
 const ANNOUNCEMENT_WINDOW: usize = 3;
 
 /// Returns the kind of an event that is a step.
-pub fn kind(trace: &AnnotatedTrace, event: &Event) -> Option<StepKind> {
-    let EventKind::Step { text } = &event.what else { return None };
-    Some(match trace.step_labels.get(&event.number) {
+pub fn kind(event: &Event) -> Option<StepKind> {
+    let EventKind::Step { text, label, .. } = &event.what else { return None };
+    Some(match label {
         Some(label) => StepKind::from_id(&label.kind).unwrap_or(StepKind::Note),
         None => legacy::step_kind(text),
     })
 }
 
 /// Returns the number of the server that a step is about.
-fn server(trace: &AnnotatedTrace, event: &Event) -> Option<usize> {
-    let EventKind::Step { text } = &event.what else { return None };
-    trace.header.server_called(match trace.step_labels.get(&event.number) {
+fn server(trace: &Trace, event: &Event) -> Option<usize> {
+    let EventKind::Step { text, label, .. } = &event.what else { return None };
+    trace.header.server_called(match label {
         Some(label) => label.server.as_deref()?,
         None => legacy::step_server(text),
     })
 }
 
 /// Returns the position of the event that the step at this position announces.
-pub fn announced_by(trace: &AnnotatedTrace, place: usize) -> Option<usize> {
+pub fn announced_by(trace: &Trace, place: usize) -> Option<usize> {
     let step = &trace.events[place];
-    let (kind, server) = (kind(trace, step)?, server(trace, step)?);
+    let (kind, server) = (kind(step)?, server(trace, step)?);
     let next = trace.events.iter().enumerate().skip(place + 1).take(ANNOUNCEMENT_WINDOW);
     let announced =
         next.filter(|(_, event)| event.what.server() == Some(server)).find(|(_, event)| {
@@ -47,7 +47,7 @@ pub fn announced_by(trace: &AnnotatedTrace, place: usize) -> Option<usize> {
 }
 
 /// Whether a step has announced the event at this position.
-pub fn is_announced(trace: &AnnotatedTrace, place: usize) -> bool {
+pub fn is_announced(trace: &Trace, place: usize) -> bool {
     (place.saturating_sub(ANNOUNCEMENT_WINDOW)..place)
         .any(|step| announced_by(trace, step) == Some(place))
 }
@@ -55,7 +55,7 @@ pub fn is_announced(trace: &AnnotatedTrace, place: usize) -> bool {
 /// Returns the position at which the teardown begins, among the events before `end`. From there on,
 /// the servers are shut down one after the other until none is left, and nothing else happens. A
 /// violation that is recorded during the teardown is about the run before it.
-pub fn teardown(trace: &AnnotatedTrace, end: usize) -> Option<usize> {
+pub fn teardown(trace: &Trace, end: usize) -> Option<usize> {
     let mut down = SortedSet::new();
     let mut began = None;
     for (place, event) in trace.events[..end].iter().enumerate() {

@@ -7,13 +7,12 @@ use crate::entry::Entry;
 use crate::steps::{is_announced, teardown};
 use crate::words::{self, seconds};
 use std::time::Duration;
-use trace::file::{AnnotatedTrace, Header, Trace};
+use trace::file::{Header, Trace};
 use trace::{Event, EventKind};
 
 /// Checks files of cases. All events of a run belong to one thread.
 pub(crate) fn check(files: &[(&str, &str)], actual_value: impl Fn(&Trace, &str) -> String) {
-    let begin =
-        |header: &Header| Trace { header: header.clone(), events: Vec::new(), cut_off: None };
+    let begin = |header: &Header| Trace::new(header.clone(), Vec::new());
     let see = |trace: &mut Trace, event: &Event| {
         trace.events.push(Event { thread: Some("S0/ticker".to_owned()), ..event.clone() });
     };
@@ -38,7 +37,7 @@ fn events_show_what_servers_are_and_why() {
 /// Returns the actual value for an expectation, whose first word says what it is about: `S0 vote
 /// S2`, `follows from: ..`.
 fn actual_value(trace: &Trace, first: &str, rest: &str) -> String {
-    let trace = &AnnotatedTrace::from(trace.clone());
+    let trace = &trace.clone();
     let (events, header) = (&trace.events, &trace.header);
     let mut cluster = ClusterState::new(header);
     let seen = events.iter().map(|event| cluster.see(event)).last().unwrap_or_default();
@@ -81,7 +80,7 @@ fn actual_value(trace: &Trace, first: &str, rest: &str) -> String {
 
 /// Returns the actual value for an expectation about the end of the run, which ended with a
 /// violation or a panic.
-fn ended(trace: &AnnotatedTrace, first: &str, rest: &str) -> String {
+fn ended(trace: &Trace, first: &str, rest: &str) -> String {
     let is_check = |event: &Event| match &event.what {
         EventKind::Violated { text, .. } => !text.starts_with("panicked "),
         _ => false,

@@ -4,7 +4,7 @@
 use course::{SortedMap, SortedSet};
 use std::fmt::Debug;
 use std::ops::Range;
-use trace::file::{AnnotatedTrace, Header};
+use trace::file::{Header, Trace};
 use trace::states::{Record, State, Step, Variable};
 use trace::{Append, Entries as _, Event, EventKind, Incarnation, Log, Role, Server};
 
@@ -41,7 +41,7 @@ pub(crate) struct Views<'t> {
 }
 
 impl<'t> Views<'t> {
-    pub(crate) fn new(trace: &'t AnnotatedTrace, notes: Option<&'t dyn StepNotes>) -> Views<'t> {
+    pub(crate) fn new(trace: &'t Trace, notes: Option<&'t dyn StepNotes>) -> Views<'t> {
         let has_problem =
             trace.states.iter().any(|record| matches!(record, Record::Problem { .. }));
         let records = if has_problem { &[] } else { &trace.states[..] };
@@ -180,7 +180,7 @@ impl<'t> Views<'t> {
 }
 
 /// Corrects these servers by their views at this event. A server whose view shows no log is `None`.
-pub fn as_viewed(trace: &AnnotatedTrace, at: &Event, servers: &[Server]) -> Vec<Option<Server>> {
+pub fn as_viewed(trace: &Trace, at: &Event, servers: &[Server]) -> Vec<Option<Server>> {
     let mut views = Views::new(trace, None);
     views.skip_to(at);
     let correct = |(number, server): (usize, &Server)| {

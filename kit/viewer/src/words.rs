@@ -3,7 +3,7 @@
 
 use std::fmt::Write;
 use std::time::Duration;
-use trace::file::{AnnotatedTrace, Header};
+use trace::file::{Header, Trace};
 use trace::{Call, Event, EventKind, Fact, Failure, Party, ShardFact};
 
 /// Formats a time: `3.366 s`.
@@ -43,7 +43,7 @@ pub fn line(event: &Event, header: &Header) -> String {
 /// happens.
 pub fn parts(event: &Event, header: &Header) -> (String, &'static str, String) {
     let (verb, what) = match &event.what {
-        EventKind::Sent { call } => ("", request(call)),
+        EventKind::Sent { call, .. } => ("", request(call)),
         EventKind::Planned { call, request_delay, reply_delay, duplicate } => {
             let (requested, replied) = (delay(*request_delay), delay(*reply_delay));
             let mut text =
@@ -55,12 +55,12 @@ pub fn parts(event: &Event, header: &Header) -> (String, &'static str, String) {
         }
         EventKind::Arrived { call, .. } => ("arrives: ", request(call)),
         EventKind::Answered { call, fact, .. } => ("", reply(call, fact)),
-        EventKind::Delivered { call, fact } => ("receives: ", reply(call, fact)),
+        EventKind::Delivered { call, fact, .. } => ("receives: ", reply(call, fact)),
         EventKind::Failed { call, why } => ("", format!("{}: {}", request(call), failure(*why))),
         EventKind::Called { operation, .. } => ("", operation.clone()),
         EventKind::Returned { result, .. } if result.is_empty() => ("", String::from("returns")),
         EventKind::Returned { result, .. } => ("", format!("returns {result}")),
-        EventKind::Step { text }
+        EventKind::Step { text, .. }
         | EventKind::Violated { text, .. }
         | EventKind::Logged { text, .. } => ("", text.clone()),
         EventKind::AskedMembers { members, .. } => {
@@ -81,13 +81,10 @@ pub fn parts(event: &Event, header: &Header) -> (String, &'static str, String) {
 }
 
 /// Like [`parts`], but shows the contents of a service's message, if the trace has them.
-pub fn parts_with_contents(
-    event: &Event,
-    trace: &AnnotatedTrace,
-) -> (String, &'static str, String) {
+pub fn parts_with_contents(event: &Event, trace: &Trace) -> (String, &'static str, String) {
     let (who, verb, plain) = parts(event, &trace.header);
     let request = event.what.call().and_then(|call| trace.requests.get(&call.number));
-    let what = match (&event.what, request, trace.replies.get(&event.number)) {
+    let what = match (&event.what, request, event.what.reply()) {
         (EventKind::Sent { .. } | EventKind::Arrived { .. }, Some(request), _) => request.clone(),
         (EventKind::Failed { why, .. }, Some(request), _) => {
             format!("{request}: {}", failure(*why))
@@ -102,10 +99,10 @@ pub fn parts_with_contents(
 
 /// Describes a request and the reply that is sent in this event, if the trace has their contents:
 /// `101.0 -> 100.0  Push { config: 2, shard: 5 } -> NotYet`.
-pub fn exchange(event: &Event, trace: &AnnotatedTrace) -> Option<String> {
+pub fn exchange(event: &Event, trace: &Trace) -> Option<String> {
     let EventKind::Answered { call, .. } = &event.what else { return None };
     let request = shortened(trace.requests.get(&call.number)?);
-    let reply = shortened(trace.replies.get(&event.number)?);
+    let reply = shortened(event.what.reply()?);
     let header = &trace.header;
     Some(format!("{} -> {}  {request} -> {reply}", sender(call, header), receiver(call, header)))
 }

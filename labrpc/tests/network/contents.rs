@@ -12,7 +12,7 @@ use std::fs::File;
 use std::io::Write;
 use std::path::Path;
 use std::sync::Arc;
-use trace::file::{self, AnnotatedTrace, Header, Writer};
+use trace::file::{self, Header, Trace, Writer};
 use trace::{Incarnation, Source, Stream};
 
 /// A request whose `Serialize` first runs some code.
@@ -55,17 +55,17 @@ fn run(path: Option<&Path>, calls: fn(&labrpc::ClientEnd)) -> u64 {
 }
 
 /// Returns the events of `calls`, and checks that writing them has not changed the run.
-fn written(name: &str, calls: fn(&labrpc::ClientEnd)) -> AnnotatedTrace {
+fn written(name: &str, calls: fn(&labrpc::ClientEnd)) -> Trace {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("contents-{name}.jsonl"));
     assert_eq!(run(Some(&path), calls), run(None, calls));
-    file::read_annotated(&path).expect("a readable file")
+    file::read(&path).expect("a readable file")
 }
 
 #[test]
 fn a_request_and_its_reply_are_described() {
     let trace = written("plain", |end| assert_eq!(end.call(&Echo(7)), Some(7)));
     assert_eq!(trace.requests.values().collect::<Vec<_>>(), ["Echo(7)"]);
-    assert_eq!(trace.replies.values().collect::<Vec<_>>(), ["7", "7"]);
+    assert_eq!(Vec::from_iter(trace.events.iter().filter_map(|it| it.what.reply())), ["7", "7"]);
 }
 
 #[test]

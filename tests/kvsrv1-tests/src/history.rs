@@ -104,7 +104,7 @@ impl History {
 
 impl Watcher for CallCounts {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
-        if let EventKind::Sent { call } = &event.what
+        if let EventKind::Sent { call, .. } = &event.what
             && let Some(Party::Client(client)) = call.from
             && self.1.is_none_or(|store| call.to != Some(store))
         {

@@ -7,7 +7,6 @@ use labrt::thread::ThreadId;
 use labrt::{observer, thread};
 use std::collections::BTreeMap;
 use std::sync::Weak;
-use trace::file::Extras;
 use trace::{Event, EventKind, Party, Reaction, Watcher};
 
 pub struct CallWatcher {
@@ -41,13 +40,9 @@ impl CallWatcher {
 
 impl Watcher for CallWatcher {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
-        self.see_annotated(event, &Extras::default())
-    }
-
-    fn see_annotated(&mut self, event: &Event, extras: &Extras) -> Option<Reaction> {
         let call = event.what.call()?;
         let Party::Client(worker) = call.from? else { return None };
-        let contents = extras.contents.as_deref().unwrap_or("..");
+        let contents = event.what.contents().unwrap_or("..");
         let open = self.open.entry(call.number).or_insert_with(|| OpenCall {
             request: request_text(&call.rpc, contents),
             reply: None,

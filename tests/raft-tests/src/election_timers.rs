@@ -110,7 +110,7 @@ impl Watcher for TimersWatcher {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
         self.needless.see(event);
         match &event.what {
-            EventKind::Sent { call } => {
+            EventKind::Sent { call, .. } => {
                 if let Some(sender) = call.sender() {
                     self.sent(sender.server, call, event);
                 }

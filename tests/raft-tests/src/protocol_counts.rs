@@ -80,7 +80,7 @@ impl ProtocolCounts {
 impl Watcher for CountsWatcher {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
         match &event.what {
-            EventKind::Sent { call } => {
+            EventKind::Sent { call, .. } => {
                 if let (Some(sender), Some(fact)) = (call.sender(), &call.fact) {
                     self.sent(sender.server, fact, event.at);
                 }
@@ -94,7 +94,9 @@ impl Watcher for CountsWatcher {
                 let in_its_term = call.fact.as_ref().is_some_and(|told| told.term() == *term);
                 self.servers[by.server].conflicts += usize::from(in_its_term && !matched);
             }
-            EventKind::Delivered { call, fact } => self.delivered(call, fact.as_ref(), event.at),
+            EventKind::Delivered { call, fact, .. } => {
+                self.delivered(call, fact.as_ref(), event.at)
+            }
             EventKind::Crashed { server } => self.servers[server.server].last_reply_times = None,
             _ => {}
         }

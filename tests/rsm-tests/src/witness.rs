@@ -5,7 +5,6 @@ use labrt::record::{Mutex, off_the_record};
 use labrt::thread::{self, ThreadId};
 use std::fmt;
 use std::sync::{Arc, Weak};
-use trace::file::Extras;
 use trace::{About, Event, EventKind, Incarnation, JournalStep, Reaction, Stream, Watcher};
 
 /// Observes one incarnation of a server.
@@ -38,9 +37,9 @@ impl Witness {
                 server: Some(self.server.to_string()),
                 topic: JournalStep::TOPIC.to_owned(),
                 text: describe(step),
+                about: Some(Box::new(About::Journal { server: self.server, step })),
             };
-            let about = Some(About::Journal { server: self.server, step });
-            self.stream.record_annotated(line, Some(Extras { about, ..Extras::default() }));
+            self.stream.record(line);
         });
     }
 

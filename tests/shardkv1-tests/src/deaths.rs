@@ -123,7 +123,7 @@ impl StoreCalls {
 impl Watcher for StoreCalls {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
         match &event.what {
-            EventKind::Sent { call }
+            EventKind::Sent { call, contents: None }
                 if call.from == Some(CLIENT) && call.to == Some(STORE_SERVER) =>
             {
                 self.0.lock().insert(call.number);

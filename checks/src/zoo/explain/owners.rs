@@ -3,7 +3,7 @@
 
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use trace::{About, EventKind, ShardFact};
 
 /// A sentence with one of these values says something about a shard's groups.
@@ -24,7 +24,7 @@ struct Recorded {
     adopted: BTreeMap<String, u64>,
 }
 
-pub fn compare(findings: &Value, trace: &AnnotatedTrace) -> Comparison {
+pub fn compare(findings: &Value, trace: &Trace) -> Comparison {
     let mut comparison = Comparison::default();
     let findings = findings.as_array().into_iter().flatten();
     let of_services = findings.filter(|it| it["id"] == "story" || it["id"] == "shard-stuck");
@@ -52,20 +52,18 @@ fn sentences(value: &Value) -> Vec<&Value> {
 }
 
 impl Recorded {
-    fn of(trace: &AnnotatedTrace) -> Recorded {
+    fn of(trace: &Trace) -> Recorded {
         let mut recorded = Recorded::default();
         let mut asked_for: BTreeMap<u64, BTreeSet<Vec<u64>>> = BTreeMap::new();
         let groups = trace.header.all_groups();
         let is_failure = |what: &EventKind| matches!(what, EventKind::Violated { .. });
         for event in trace.events.iter().take_while(|event| !is_failure(&event.what)) {
-            if let Some(About::Configuration { number, owners }) = trace.about.get(&event.number) {
+            if let Some(About::Configuration { number, owners }) = event.what.about() {
                 let is_read = matches!(event.what, EventKind::Returned { .. });
                 let all = if is_read { &mut recorded.owners } else { &mut asked_for };
                 all.entry(*number).or_default().insert(owners.clone());
             }
-            if let Some((number, owners)) =
-                trace.replies.get(&event.number).and_then(|it| config(it))
-            {
+            if let Some((number, owners)) = event.what.reply().and_then(|it| config(it)) {
                 recorded.owners.entry(number).or_default().insert(owners);
             }
             if let EventKind::Sharded { server, did } = &event.what

@@ -94,11 +94,11 @@ impl Accused<'_> {
     /// Returns the replies that the server has received since it first acted in this term.
     fn replies_in(&self, term: u64) -> impl Iterator<Item = (&Call, &Fact)> {
         let is_earlier = move |event: &&Event| match &event.what {
-            EventKind::Sent { call } => call.fact.as_ref().is_none_or(|it| it.term() < term),
+            EventKind::Sent { call, .. } => call.fact.as_ref().is_none_or(|it| it.term() < term),
             _ => true,
         };
         self.own_events().skip_while(is_earlier).filter_map(|event| match &event.what {
-            EventKind::Delivered { call, fact: Some(reply) } => Some((&**call, reply)),
+            EventKind::Delivered { call, fact: Some(reply), .. } => Some((&**call, reply)),
             _ => None,
         })
     }
@@ -132,7 +132,7 @@ impl Accused<'_> {
     fn leads_without_election(&self) -> Option<Finding> {
         let term = led_term(self.events.last()?)?;
         let asks = |event: &Event| {
-            matches!(&event.what, EventKind::Sent { call }
+            matches!(&event.what, EventKind::Sent { call, .. }
                 if matches!(call.fact, Some(Fact::RequestVote { term: it, .. }) if it == term))
         };
         if !viewer::gaps::is_whole(self.events) || self.own_events().any(asks) {
@@ -201,7 +201,7 @@ fn is_before(call: &Call, term: u64) -> bool {
 fn led_term(event: &Event) -> Option<u64> {
     match &event.what {
         EventKind::Said { term, leads: true, .. } | EventKind::Took { term, .. } => Some(*term),
-        EventKind::Sent { call } => match call.fact {
+        EventKind::Sent { call, .. } => match call.fact {
             Some(Fact::AppendEntries { term, .. } | Fact::InstallSnapshot { term, .. }) => {
                 Some(term)
             }

@@ -42,7 +42,7 @@ impl Known {
                 self.have_saved.insert(server);
                 return;
             }
-            EventKind::Sent { call } => {
+            EventKind::Sent { call, .. } => {
                 let runs = Append::of_call(call).into_iter().flat_map(|it| it.carried_runs());
                 return runs.for_each(|run| self.add(run.term, run.first, run.last));
             }
@@ -62,7 +62,7 @@ impl Known {
     }
 
     fn check(&self, event: &Event, is_whole: bool, header: &Header) -> Option<Finding> {
-        let EventKind::Sent { call } = &event.what else { return None };
+        let EventKind::Sent { call, .. } = &event.what else { return None };
         let (server, fact) = (call.sender()?.server, call.fact.as_ref()?);
         let (index, term) = match *fact {
             Fact::RequestVote { last_index, last_term, .. }

@@ -4,8 +4,7 @@ use std::time::Duration;
 
 /// Checks files of cases. All events of a run belong to one thread.
 fn check(files: &[(&str, &str)], actual_value: impl Fn(&Trace, &str) -> String) {
-    let begin =
-        |header: &Header| Trace { header: header.clone(), events: Vec::new(), cut_off: None };
+    let begin = |header: &Header| Trace::new(header.clone(), Vec::new());
     let see = |trace: &mut Trace, event: &Event| {
         trace.events.push(Event { thread: Some("S0/ticker".to_owned()), ..event.clone() });
     };
@@ -26,8 +25,13 @@ fn clues_of(trace: &Trace) -> String {
 }
 
 fn clues_at(trace: &Trace, at: Duration, cause: &Cause) -> String {
-    let what =
-        EventKind::Violated { text: "no leader".to_owned(), evidence: Vec::new(), index: None };
+    let what = EventKind::Violated {
+        text: "no leader".to_owned(),
+        evidence: Vec::new(),
+        index: None,
+        about: None,
+        cause: None,
+    };
     let mut trace = trace.clone();
     trace.events.push(Event { number: 9000, at, thread: None, what });
     let clues: Vec<_> = clues(&trace, cause, "").iter().map(text).collect();

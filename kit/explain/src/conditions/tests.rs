@@ -3,11 +3,10 @@
 use crate::{Evidence, explain, possibilities};
 use course::{Cause, CauseId, CauseKind, Course, Run, RunVerdict};
 use std::path::Path;
-use trace::file::AnnotatedTrace;
 
 /// Returns the mistakes that the findings and the guide offer, if a check fails after these steps.
 fn offered(id: CauseId, steps: &str) -> Vec<&'static str> {
-    let trace = AnnotatedTrace::from(trace_text::trace(&format!("{steps}\n!! failed")));
+    let trace = trace_text::trace(&format!("{steps}\n!! failed"));
     let cause = Some(Cause::new(CauseKind::Check, id, "failed"));
     let run = Run { verdict: RunVerdict::Fail, cause, ..Run::default() };
     let sources = Path::new("");

@@ -69,7 +69,7 @@ fn undescribed_requests<'t>(
 ) -> Vec<&'t Call> {
     let is_member = |server: Option<usize>| server.is_some_and(|it| history.group.contains(&it));
     let request = |event: &'t Event| {
-        let EventKind::Sent { call } = &event.what else { return None };
+        let EventKind::Sent { call, .. } = &event.what else { return None };
         let is_inside = is_member(call.sender().map(|from| from.server)) && is_member(call.to);
         (is_inside && matches!(call.fact, None | Some(Fact::Other))).then_some(&**call)
     };
@@ -151,7 +151,7 @@ pub(super) fn unrest(history: &History<'_>, since: Duration) -> Option<Finding> 
     for event in history.events {
         let term = match &event.what {
             EventKind::Said { term, leads: true, .. } => *term,
-            EventKind::Sent { call } => match call.fact {
+            EventKind::Sent { call, .. } => match call.fact {
                 Some(Fact::AppendEntries { term, .. }) => term,
                 _ => continue,
             },

@@ -6,13 +6,13 @@ use crate::{Finding, Sentence, sentence};
 use course::StepKind;
 use std::ops::Range;
 use std::time::Duration;
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use trace::{Append, Entries as _, Event, EventKind, Role, Server};
 use viewer::gaps::{complete_from, is_whole};
 use viewer::{ClusterState, steps, words};
 
 pub(super) struct History<'t> {
-    trace: &'t AnnotatedTrace,
+    trace: &'t Trace,
     /// No event is missing among these. The last one is the failure.
     pub events: &'t [Event],
     pub group: Range<usize>,
@@ -25,7 +25,7 @@ pub(super) struct History<'t> {
 }
 
 impl<'t> History<'t> {
-    pub fn of(trace: &'t AnnotatedTrace, all: &'t [Event], group: Range<usize>) -> History<'t> {
+    pub fn of(trace: &'t Trace, all: &'t [Event], group: Range<usize>) -> History<'t> {
         let is_own = |event: &&Event| event.what.server().is_none_or(|it| group.contains(&it));
         let (earlier, events) = all.split_at(complete_from(all));
         let mut cluster = ClusterState::new(&trace.header);
@@ -73,13 +73,13 @@ impl<'t> History<'t> {
             | EventKind::Crashed { .. }
             | EventKind::Connected { .. }
             | EventKind::Disconnected { .. } => true,
-            _ => steps::kind(self.trace, event).and_then(steps::network_state).is_some(),
+            _ => steps::kind(event).and_then(steps::network_state).is_some(),
         };
         self.events.iter().rfind(is_fault).unwrap_or(&self.events[0]).at
     }
 
     fn open_agreement(&self) -> Option<&Event> {
-        let kinds = self.events.iter().rev().map(|event| (event, steps::kind(self.trace, event)));
+        let kinds = self.events.iter().rev().map(|event| (event, steps::kind(event)));
         let mut open = kinds.take_while(|(_, kind)| *kind != Some(StepKind::Agreed));
         open.find(|(_, kind)| *kind == Some(StepKind::AwaitAgreement)).map(|(event, _)| event)
     }
@@ -163,8 +163,8 @@ impl<'t> History<'t> {
 
 fn lacks_leaders_fact(event: &Event, servers: &[Server], group: &Range<usize>) -> bool {
     let call = match &event.what {
-        EventKind::Sent { call } if call.fact.is_none() => call,
-        EventKind::Delivered { call, fact: None } if Append::of_call(call).is_some() => call,
+        EventKind::Sent { call, .. } if call.fact.is_none() => call,
+        EventKind::Delivered { call, fact: None, .. } if Append::of_call(call).is_some() => call,
         _ => return false,
     };
     let sender = call.sender().and_then(|sender| servers.get(sender.server));

@@ -8,7 +8,13 @@ use trace::file::{Header, Trace};
 fn described(trace: &Trace, id: CauseId) -> String {
     let mut trace = trace.clone();
     let last = trace.events.last().expect("an event").clone();
-    let what = EventKind::Violated { text: String::new(), evidence: Vec::new(), index: None };
+    let what = EventKind::Violated {
+        text: String::new(),
+        evidence: Vec::new(),
+        index: None,
+        about: None,
+        cause: None,
+    };
     trace.events.push(Event { number: last.number + 1, what, ..last });
     let cause = Cause::new(CauseKind::Check, id, "");
     let Some(finding) = progress(&trace.into(), &cause, Path::new("")) else {
@@ -23,7 +29,7 @@ fn described(trace: &Trace, id: CauseId) -> String {
 fn a_lack_of_progress_is_slow_stuck_or_repeating() {
     trace_text::check(
         &[("progress/cases.txt", include_str!("cases.txt"))],
-        |header: &Header| Trace { header: header.clone(), events: Vec::new(), cut_off: None },
+        |header: &Header| Trace::new(header.clone(), Vec::new()),
         |trace, event| trace.events.push(event.clone()),
         |trace, expected| {
             let id = expected.split(':').next().and_then(CauseId::from_id).expect("an id");

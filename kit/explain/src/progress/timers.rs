@@ -6,7 +6,7 @@ use crate::solution::{Observed, Solution};
 use crate::{Finding, Sentence, sentence};
 use std::path::Path;
 use std::time::Duration;
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use trace::states::{Record, State, Step, Variable};
 use trace::{Event, EventKind};
 use viewer::words;
@@ -27,12 +27,7 @@ struct Setting<'t> {
 }
 
 /// Adds a row for each connected server that has not asked for votes lately.
-pub(super) fn add(
-    finding: &mut Finding,
-    history: &History<'_>,
-    trace: &AnnotatedTrace,
-    sources: &Path,
-) {
+pub(super) fn add(finding: &mut Finding, history: &History<'_>, trace: &Trace, sources: &Path) {
     // The last reset is unknown unless the recording has lasted until the failure.
     let Some(Record::End { is_early: false, .. }) = trace.states.last() else { return };
     let Some(Record::View { place: view }) = trace.states.first() else { return };
@@ -75,7 +70,7 @@ pub(super) fn add(
     }
 }
 
-fn request_in(event: &Event, trace: &AnnotatedTrace) -> Option<Sentence> {
+fn request_in(event: &Event, trace: &Trace) -> Option<Sentence> {
     let EventKind::Arrived { call, .. } = &event.what else { return None };
     let peer = words::sender(call, &trace.header);
     Some(sentence!("timer-set-by", request = words::request(call), peer))
@@ -92,7 +87,7 @@ fn deadline(state: &State, set_at: Duration, now: Duration) -> Option<Sentence> 
     }
 }
 
-fn last_setting(trace: &AnnotatedTrace, server: usize) -> Option<Setting<'_>> {
+fn last_setting(trace: &Trace, server: usize) -> Option<Setting<'_>> {
     let mut state = None;
     let mut last = None;
     for record in &trace.states {
@@ -122,7 +117,7 @@ fn an_idle_server_shows_its_last_reset_and_its_deadline() {
     use crate::{Kind, Language};
     let told = |timer_at_two_seconds: i64, is_early| {
         let steps = "S0 S1 S2 connected\nat 9000\nS1 -> S2 RequestVote t1 refused\n!! no leader";
-        let mut trace = AnnotatedTrace::from(trace_text::trace(steps));
+        let mut trace = trace_text::trace(steps);
         let state = |timer| State { timer: Some(timer), ..State::default() };
         let step = |at| Step { at, state: Some(state(timer_at_two_seconds)), ..Step::default() };
         let place = String::new();

@@ -5,7 +5,7 @@ use crate::gaps::Gaps;
 use course::{SortedSet, sorted};
 use std::ops::Range;
 use std::time::Duration;
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use trace::{Event, EventKind, Role, ShardFact};
 use viewer::{Move, RunEnding, Shards};
 
@@ -15,7 +15,7 @@ pub(super) const LONG_WAIT: Duration = Duration::from_secs(5);
 pub(super) struct Groups<'t> {
     /// The end of the period in which the groups are judged. It lasts for [`LONG_WAIT`].
     pub now: Duration,
-    trace: &'t AnnotatedTrace,
+    trace: &'t Trace,
     /// The servers and the shards at the failure.
     ending: RunEnding,
     /// The open moves at the failure, the oldest first.
@@ -32,7 +32,7 @@ fn goes_away(event: &Event) -> bool {
 }
 
 impl<'t> Groups<'t> {
-    pub(super) fn at(trace: &'t AnnotatedTrace, now: Duration) -> Groups<'t> {
+    pub(super) fn at(trace: &'t Trace, now: Duration) -> Groups<'t> {
         let ending = RunEnding::without_events(trace, now);
         let is_fault = |event: &&Event| {
             goes_away(event)
@@ -271,7 +271,7 @@ impl<'t> Groups<'t> {
         let senders = self.servers(sender);
         let receivers = self.servers(receiver);
         let is_request = |event: &&Event| {
-            let EventKind::Sent { call } = &event.what else { return false };
+            let EventKind::Sent { call, .. } = &event.what else { return false };
             call.sender().is_some_and(|from| senders.contains(&from.server))
                 && call.to.is_some_and(|to| receivers.contains(&to))
         };

@@ -4,7 +4,6 @@ use super::*;
 use crate::Language;
 use course::{FailedAt, Run, RunVerdict};
 use std::path::Path;
-use trace::file::AnnotatedTrace;
 
 /// Group 102 begins to wait for shard 1 of group 100.
 const MOVE: &str = "groups C:1 100:3 102:1 103:1
@@ -21,7 +20,7 @@ fn finding(steps: &[&str]) -> Option<Finding> {
 
 fn finding_for(wanted: Option<Wanted>, steps: &[&str]) -> Option<Finding> {
     let steps = format!("{MOVE}\n{}\nat 60000\n!! a clerk waits", steps.join("\n"));
-    let trace = AnnotatedTrace::from(trace_text::trace(&steps));
+    let trace = trace_text::trace(&steps);
     let leader_statuses = vec![String::from("100.0  configuration 1")];
     let failed_at = Some(FailedAt { seconds: 60.0, leader_statuses, ..FailedAt::default() });
     let run = Run { verdict: RunVerdict::Fail, failed_at, ..Run::default() };

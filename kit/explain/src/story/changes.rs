@@ -57,9 +57,9 @@ fn beginning(timeline: &Timeline<'_>, wanted: u64) -> Option<u64> {
         let found = timeline.between(event, event).first();
         found.is_some_and(|found| !matches!(found.what, EventKind::Returned { .. }))
     };
-    timeline.trace.about.iter().find_map(|(event, about)| {
+    timeline.trace.about().find_map(|(event, about)| {
         let About::Configuration { number, .. } = about else { return None };
-        (*number == wanted && is_request(*event)).then_some(*event)
+        (*number == wanted && is_request(event)).then_some(event)
     })
 }
 

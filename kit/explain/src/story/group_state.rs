@@ -21,7 +21,7 @@ pub(super) fn oddities<'t>(timeline: &Timeline<'t>, group: usize, since: &Event)
 /// Says how far the group's Raft has come, if its latest leader commits nothing more.
 fn leader<'t>(timeline: &Timeline<'t>, group: usize, since: &Event) -> Option<Row<'t>> {
     let mut appends = timeline.between(since.number, u64::MAX).iter().filter_map(|event| {
-        let EventKind::Sent { call } = &event.what else { return None };
+        let EventKind::Sent { call, .. } = &event.what else { return None };
         let append = Append::of(call.fact.as_ref()?)?;
         (timeline.group_of(call.to?) == Some(group)).then_some((event, append))
     });

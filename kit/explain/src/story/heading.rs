@@ -32,9 +32,10 @@ pub(super) fn of(timeline: &Timeline<'_>, subject: &Subject<'_>) -> Sentence {
 /// Says who has written the value of a lock that clients wait for, and who holds that lock.
 fn of_lock(timeline: &Timeline<'_>, key: &str) -> Option<Sentence> {
     let put = &timeline.operations[put_of_value(timeline, Some(key))?];
-    let about = timeline.trace.about.range(..timeline.events.last()?.number);
+    let end = timeline.events.last()?.number;
+    let about = timeline.trace.about().filter(|(event, _)| *event < end);
     let mut steps = about.filter_map(|(event, about)| match about {
-        About::Lock { client, key: own, step } if own == key => Some((*event, *client, *step)),
+        About::Lock { client, key: own, step } if own == key => Some((event, *client, *step)),
         _ => None,
     });
     let key = quoted(key);

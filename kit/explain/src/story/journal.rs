@@ -6,7 +6,7 @@ use super::{Row, Story};
 use crate::sentence;
 use course::CauseId;
 use starts::Start;
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use trace::{About, Event, Incarnation, JournalStep};
 
 mod divergence;
@@ -26,8 +26,8 @@ struct Note<'t> {
     step: JournalStep,
 }
 
-pub(super) fn is_in(trace: &AnnotatedTrace) -> bool {
-    trace.about.values().any(|about| matches!(about, About::Journal { .. }))
+pub(super) fn is_in(trace: &Trace) -> bool {
+    trace.about().any(|(_, about)| matches!(about, About::Journal { .. }))
 }
 
 pub(super) fn story<'t>(timeline: &Timeline<'t>, cause: CauseId) -> Option<Story<'t>> {
@@ -35,7 +35,7 @@ pub(super) fn story<'t>(timeline: &Timeline<'t>, cause: CauseId) -> Option<Story
     if !viewer::gaps::is_whole(timeline.events) {
         return None;
     }
-    let notes = timeline.events.iter().filter_map(|event| Note::of(timeline, event)).collect();
+    let notes = timeline.events.iter().filter_map(Note::of).collect();
     let journals = Journals { timeline, notes, starts: starts::of(timeline) };
     match cause {
         CauseId::SubmitReturns => submit::waiting(&journals),
@@ -53,8 +53,8 @@ pub(super) fn story<'t>(timeline: &Timeline<'t>, cause: CauseId) -> Option<Story
 }
 
 impl<'t> Note<'t> {
-    fn of(timeline: &Timeline<'t>, event: &'t Event) -> Option<Note<'t>> {
-        let About::Journal { server, step } = *timeline.trace.about.get(&event.number)? else {
+    fn of(event: &'t Event) -> Option<Note<'t>> {
+        let About::Journal { server, step } = *event.what.about()? else {
             return None;
         };
         Some(Note { event, server, step })

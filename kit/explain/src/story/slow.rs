@@ -62,8 +62,7 @@ pub(super) fn story<'t>(timeline: &Timeline<'t>) -> Option<Story<'t>> {
 
 /// Says at which line of the solution an operation has spent the most time.
 fn longest_wait(timeline: &Timeline<'_>, operation: &Operation<'_>) -> Option<Sentence> {
-    let About::LongestWaits(waits) = timeline.trace.about.get(&timeline.events.last()?.number)?
-    else {
+    let About::LongestWaits(waits) = timeline.events.last()?.what.about()? else {
         return None;
     };
     let wait = waits.iter().find(|wait| wait.returned == operation.event().number)?;

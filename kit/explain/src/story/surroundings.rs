@@ -19,7 +19,7 @@ const MAX_LOCK_STEPS: usize = 3;
 const TOGETHER: Duration = Duration::from_millis(20);
 
 pub(super) fn lock_steps<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
-    let is_of_lock = |event: &&Event| match timeline.trace.about.get(&event.number) {
+    let is_of_lock = |event: &&Event| match event.what.about() {
         Some(About::Lock { key, step, .. }) => subject.key == Some(key) && *step != LockStep::Asks,
         _ => false,
     };
@@ -41,7 +41,7 @@ pub(super) fn leaders_and_partitions<'t>(
             let server = timeline.name(event.what.server()?);
             Some(Row { event, text: sentence!("story-leads", server, term) })
         }));
-        let kind = |event| viewer::steps::kind(timeline.trace, event);
+        let kind = viewer::steps::kind;
         // A call that never returns has usually outlasted the partition in which it began.
         let end = timeline.operations[*position].event().number;
         let change = timeline.between(0, end).iter().rfind(|event| {
@@ -53,7 +53,7 @@ pub(super) fn leaders_and_partitions<'t>(
 }
 
 fn step(event: &Event) -> Option<Row<'_>> {
-    let EventKind::Step { text } = &event.what else { return None };
+    let EventKind::Step { text, .. } = &event.what else { return None };
     Some(Row { event, text: sentence!("verbatim", text = contents::cut(text, STEP_CHARS)) })
 }
 

@@ -3,7 +3,7 @@ use crate::Language;
 use course::{Cause, CauseId, Run, RunVerdict};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use trace::{About, EventKind, LockStep};
 
 mod chain;
@@ -46,28 +46,24 @@ fn about(text: &str) -> Option<About> {
 }
 
 /// Reads steps in which the texts of operations, requests and replies follow bars.
-fn annotated(steps: &str) -> AnnotatedTrace {
+fn annotated(steps: &str) -> Trace {
     let plain: Vec<&str> = steps.lines().filter_map(|line| line.split(" |").next()).collect();
     let mut texts = steps.lines().flat_map(|line| line.split(" |").skip(1));
     let mut next = || texts.next().expect("a text").trim().to_owned();
-    let mut trace = AnnotatedTrace::from(trace_text::trace(&plain.join("\n")));
-    for event in &mut trace.trace.events {
+    let mut trace = trace_text::trace(&plain.join("\n"));
+    for event in &mut trace.events {
         match &mut event.what {
-            EventKind::Called { operation: text, .. }
-            | EventKind::Returned { result: text, .. } => {
+            EventKind::Called { operation: text, about: values, .. }
+            | EventKind::Returned { result: text, about: values, .. } => {
                 *text = next();
-                trace.about.extend(about(text).map(|about| (event.number, about)));
+                *values = about(text).map(Box::new);
             }
-            EventKind::Sent { call } if call.fact.is_none() => {
+            EventKind::Sent { call, .. } if call.fact.is_none() => {
                 _ = trace.requests.insert(call.number, next())
             }
-            EventKind::Answered { fact: None, .. } => {
-                _ = trace.replies.insert(event.number, next())
-            }
+            EventKind::Answered { fact: None, contents, .. } => *contents = Some(next()),
             EventKind::Saved { snapshot_bytes, .. } => *snapshot_bytes = 1,
-            EventKind::Step { text } => {
-                trace.about.extend(about(text).map(|it| (event.number, it)))
-            }
+            EventKind::Step { text, about: values, .. } => *values = about(text).map(Box::new),
             _ => {}
         }
     }
@@ -83,14 +79,14 @@ fn told(steps: &str, id: CauseId, message: &str) -> Vec<String> {
     texts(&trace, cause)
 }
 
-fn texts(trace: &AnnotatedTrace, cause: Cause) -> Vec<String> {
+fn texts(trace: &Trace, cause: Cause) -> Vec<String> {
     let Finding { seen, details, .. } = finding(trace, cause);
     let rows = [seen].into_iter().chain(details.into_iter().map(|row| row.text));
     rows.map(|row| row.text(Language::English)).collect()
 }
 
 /// Returns the story of a run in which a handler of S0 waits at the end.
-fn finding(trace: &AnnotatedTrace, cause: Cause) -> Finding {
+fn finding(trace: &Trace, cause: Cause) -> Finding {
     let name = String::from("S0/KV.Wait (x2)");
     let seconds = trace.events.last().map_or(0.0, |last| last.at.as_secs_f64());
     let mut failed_at = course::FailedAt { seconds, ..course::FailedAt::default() };

@@ -7,7 +7,7 @@ use course::SortedSet;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::time::Duration;
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use trace::{About, Event, Party};
 
 mod read;
@@ -21,7 +21,7 @@ const LAST_QUERIES: usize = 10;
 const OPERATION_CHARS: usize = 48;
 
 pub(super) struct Timeline<'t> {
-    pub trace: &'t AnnotatedTrace,
+    pub trace: &'t Trace,
     /// The events up to the failure.
     pub events: &'t [Event],
     /// In the order in which they began, as are the exchanges.

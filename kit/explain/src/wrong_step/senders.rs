@@ -3,12 +3,12 @@
 
 use crate::{Finding, Kind, Moment, Place, Sentence, sentence};
 use course::{CauseId, Run};
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use trace::states::{Disorder, Record, Relation, Sender};
 use trace::{Event, EventKind};
 
 /// Adds the senders to the wrong step, or else as a finding of their own.
-pub(super) fn add(findings: &mut Vec<Finding>, trace: &AnnotatedTrace, run: &Run) {
+pub(super) fn add(findings: &mut Vec<Finding>, trace: &Trace, run: &Run) {
     let Some((disorder, event)) = behind(trace, run) else { return };
     let Some(number) = event.what.server() else { return };
     let server = trace.header.server_name(number);
@@ -29,12 +29,12 @@ pub(super) fn add(findings: &mut Vec<Finding>, trace: &AnnotatedTrace, run: &Run
 }
 
 /// Whether the failure comes from a thread that has overtaken another. Their steps are then right.
-pub(super) fn is_race(trace: &AnnotatedTrace, run: &Run) -> bool {
+pub(super) fn is_race(trace: &Trace, run: &Run) -> bool {
     behind(trace, run).is_some_and(|(disorder, _)| race(disorder).is_some())
 }
 
 /// Returns the message that has failed the test, and its event.
-fn behind<'t>(trace: &'t AnnotatedTrace, run: &Run) -> Option<(&'t Disorder, &'t Event)> {
+fn behind<'t>(trace: &'t Trace, run: &Run) -> Option<(&'t Disorder, &'t Event)> {
     let cause = run.failure_cause();
     if !cause.is(CauseId::AppliedOrder) && !cause.is(CauseId::SnapshotMovesForward) {
         return None;

@@ -31,23 +31,18 @@ pub(crate) fn fault_ids() -> impl Iterator<Item = &'static str> {
     faults.lines().filter_map(|line| Some(line.split_once(".en =")?.0))
 }
 
-fn empty_trace(header: &trace::file::Header) -> AnnotatedTrace {
-    trace::file::Trace { header: header.clone(), events: Vec::new(), cut_off: None }.into()
+fn empty_trace(header: &trace::file::Header) -> Trace {
+    trace::file::Trace::new(header.clone(), Vec::new())
 }
 
-fn add_event(trace: &mut AnnotatedTrace, event: &Event, denies: bool) {
-    trace.trace.events.push(event.clone());
-    trace.denials.extend(denies.then_some(event.number));
+fn add_event(trace: &mut Trace, event: &Event) {
+    trace.events.push(event.clone());
 }
 
 fn finding(steps: &str) -> Finding {
-    let trace = AnnotatedTrace::from(trace_text::trace(steps));
-    let judgement = step_rules::judge(
-        &trace.header,
-        &trace.events,
-        &trace.denials,
-        &trace_text::states(&trace.events),
-    );
+    let trace = trace_text::trace(steps);
+    let judgement =
+        step_rules::judge(&trace.header, &trace.events, &trace_text::states(&trace.events));
     match judgement {
         Judgement::Departs { departures, .. } => {
             wrong_step(&departures[0], &trace, &Solution::default())
@@ -66,9 +61,9 @@ fn rows(finding: &Finding) -> Vec<String> {
 #[test]
 fn each_fault_has_a_sentence_whose_gaps_it_fills() {
     let checked = RefCell::new(BTreeSet::new());
-    let judged = |trace: &AnnotatedTrace, _: &str| {
+    let judged = |trace: &Trace, _: &str| {
         let states = trace_text::states(&trace.events);
-        let judgement = step_rules::judge(&trace.header, &trace.events, &trace.denials, &states);
+        let judgement = step_rules::judge(&trace.header, &trace.events, &states);
         if let Judgement::Departs { departures, .. } = &judgement {
             let departure = &departures[0];
             let id = departure.fault.id;
@@ -81,7 +76,7 @@ fn each_fault_has_a_sentence_whose_gaps_it_fills() {
         }
         judgement.name().to_owned()
     };
-    trace_text::check_with_denials(&CASES, empty_trace, add_event, judged);
+    trace_text::check(&CASES, empty_trace, add_event, judged);
     let ids: BTreeSet<&str> = fault_ids().collect();
     assert_eq!(ids, checked.into_inner());
 }
@@ -114,7 +109,7 @@ fn a_view_that_is_missing_or_doubted_is_only_a_note() {
 fn a_panic_in_a_step_has_the_state_before_it_and_its_message() {
     let steps = "S0 -> S1 AppendEntries t1 [1] arrived\n-- S1 term=1 log=1\n\
         S0 -> S1 AppendEntries t1 after 5(t1) arrived\n-- S1";
-    let mut trace = AnnotatedTrace::from(trace_text::trace(steps));
+    let mut trace = trace_text::trace(steps);
     trace.states = trace_text::states(&trace.events);
     assert_eq!(panic_in_step("S1/handler", &trace, "".as_ref()), None);
     let Record::Step(step) = trace.states[2].clone() else { panic!("no step") };
@@ -169,13 +164,13 @@ fn only_an_invariant_is_tied_to_a_wrong_value_that_its_server_still_has() {
     assert!(!is_blamed("-- S0 follower", "S0/ticker", invariant));
 }
 
-fn findings_with(trace: AnnotatedTrace, id: CauseId, disorder: Option<Disorder>) -> Vec<Finding> {
+fn findings_with(trace: Trace, id: CauseId, disorder: Option<Disorder>) -> Vec<Finding> {
     findings_in_thread(trace, id, disorder, "S0/ticker", None)
 }
 
 /// Returns the findings of a run that fails after these events. A broken rule names the last one.
 fn findings_in_thread(
-    mut trace: AnnotatedTrace,
+    mut trace: Trace,
     id: CauseId,
     disorder: Option<Disorder>,
     thread: &str,
@@ -188,9 +183,14 @@ fn findings_in_thread(
         _ => CauseKind::Check,
     };
     let last = trace.events.last().expect("an event").clone();
-    let what =
-        EventKind::Violated { text: String::new(), evidence: vec![last.number], index: None };
-    trace.trace.events.push(Event { number: last.number + 1, what, ..last });
+    let what = EventKind::Violated {
+        text: String::new(),
+        evidence: vec![last.number],
+        index: None,
+        about: None,
+        cause: None,
+    };
+    trace.events.push(Event { number: last.number + 1, what, ..last });
     trace.states = trace_text::states(&trace.events);
     if let Some(Record::End { disorders, .. }) = trace.states.last_mut() {
         disorders.extend(disorder);
@@ -201,7 +201,7 @@ fn findings_in_thread(
     find(&Evidence { run: &run, trace: Some(&trace), folder: None, sources: "".as_ref() })
 }
 
-fn findings_after(trace: AnnotatedTrace, id: CauseId) -> String {
+fn findings_after(trace: Trace, id: CauseId) -> String {
     let findings = findings_with(trace, id, None);
     let texts: Vec<String> = findings.iter().map(|it| it.seen.text(Language::English)).collect();
     format!("{} [{}]", id.as_str(), texts.join(" | "))
@@ -209,7 +209,7 @@ fn findings_after(trace: AnnotatedTrace, id: CauseId) -> String {
 
 #[test]
 fn only_a_step_that_leads_to_the_failure_is_wrong() {
-    trace_text::check_with_denials(
+    trace_text::check(
         &[("tie.txt", include_str!("tie.txt")), ("restart.txt", include_str!("restart.txt"))],
         empty_trace,
         add_event,

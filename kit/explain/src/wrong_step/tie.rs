@@ -8,7 +8,7 @@ use course::{CauseId, CauseKind, Run, SortedSet};
 use std::path::Path;
 use std::time::Duration;
 use step_rules::{Blame, Departure};
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use trace::states::{Record, State, Variable};
 use trace::{Entries as _, Event, EventKind, Fact};
 
@@ -24,7 +24,7 @@ const INVARIANTS_FILE: &str = "raft/src/invariants.rs";
 /// A failure, and the departures of its run.
 struct Case<'c, 'd> {
     departures: &'d [Departure],
-    trace: &'c AnnotatedTrace,
+    trace: &'c Trace,
     /// The events up to the failure, or as far as the steps are known.
     events: &'c [Event],
 }
@@ -34,7 +34,7 @@ struct Case<'c, 'd> {
 pub fn cause_among<'d>(
     departures: &'d [Departure],
     until: Option<f64>,
-    trace: &AnnotatedTrace,
+    trace: &Trace,
     run: &Run,
 ) -> Option<&'d Departure> {
     let fitting = fitting_the_failure(departures, until, trace, run);
@@ -47,7 +47,7 @@ pub fn cause_among<'d>(
 fn fitting_the_failure<'d>(
     departures: &'d [Departure],
     until: Option<f64>,
-    trace: &AnnotatedTrace,
+    trace: &Trace,
     run: &Run,
 ) -> Option<&'d Departure> {
     let cause = run.failure_cause();

@@ -28,7 +28,7 @@ impl RunContext {
         if !events.is_empty()
             && let Some(mut writer) = file(recording.header, thinned)
         {
-            events.values().for_each(|(event, extras)| writer.write_annotated(event, extras));
+            events.values().for_each(|event| writer.write(event));
             writer.flush();
         }
     }
@@ -40,9 +40,7 @@ impl Recording {
         let recent = self.stream.recent().unwrap_or_default();
         let mut kept = self.story_events.as_ref().and_then(StoryEvents::kept).unwrap_or_default();
         for event in recent {
-            let number = event.number;
-            let annotate = || (event, self.stream.extras(number).unwrap_or_default());
-            kept.events.entry(number).or_insert_with(annotate);
+            kept.events.entry(event.number).or_insert(event);
         }
         kept
     }

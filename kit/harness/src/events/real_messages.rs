@@ -4,7 +4,7 @@
 
 use std::collections::VecDeque;
 use std::sync::Arc;
-use trace::file::{Extras, Header};
+use trace::file::Header;
 use trace::{Call, Event, EventKind, Fact};
 
 /// The number of events of messages that are remembered, if the network describes the messages.
@@ -43,17 +43,17 @@ impl RealMessages {
         RealMessages { header, recent: VecDeque::new(), are_described: false }
     }
 
-    pub(super) fn see(&mut self, event: &Event, extras: &Extras) {
+    pub(super) fn see(&mut self, event: &Event) {
         let (call, reply) = match &event.what {
-            EventKind::Sent { call } | EventKind::Arrived { call, .. } => (call, None),
+            EventKind::Sent { call, .. } | EventKind::Arrived { call, .. } => (call, None),
             EventKind::Answered { call, fact: Some(fact), .. }
-            | EventKind::Delivered { call, fact: Some(fact) } => (call, Some(fact.clone())),
+            | EventKind::Delivered { call, fact: Some(fact), .. } => (call, Some(fact.clone())),
             _ => return,
         };
         if call.fact.is_none() {
             return;
         }
-        self.are_described |= extras.contents.is_some();
+        self.are_described |= event.what.contents().is_some();
         if self.recent.len() >= if self.are_described { REMEMBERED } else { 1 } {
             self.recent.pop_front();
         }
@@ -61,8 +61,8 @@ impl RealMessages {
             event: event.number,
             call: call.clone(),
             reply,
-            denies: extras.denies,
-            contents: extras.contents.clone(),
+            denies: event.what.denies(),
+            contents: event.what.contents().map(String::from),
         });
     }
 
@@ -100,10 +100,13 @@ fn the_last_messages_of_the_evidence_are_shown_with_their_functions() {
          S0 -> S1 AppendEntries t1 after 1(t1) denied unsaved",
     );
     let mut messages = RealMessages::new(trace.header.clone());
-    for event in &trace.events {
-        let is_sent = matches!(event.what, EventKind::Sent { .. } | EventKind::Answered { .. });
-        let contents = is_sent.then(|| format!("contents {}", event.number));
-        messages.see(event, &Extras { contents, denies: event.number == 7, ..Extras::default() });
+    for mut event in trace.events {
+        if let EventKind::Sent { contents, .. } | EventKind::Answered { contents, .. } =
+            &mut event.what
+        {
+            *contents = Some(format!("contents {}", event.number));
+        }
+        messages.see(&event);
     }
     let expected = [
         "",

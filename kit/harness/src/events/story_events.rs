@@ -9,7 +9,6 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::RangeInclusive;
 // Off the record: only watchers take this lock during a run, and the stream orders them.
 use std::sync::{Arc, Mutex};
-use trace::file::Extras;
 use trace::{About, Call, Event, EventKind, Fact, LockStep, Reaction, ShardFact, Watcher};
 
 #[cfg(test)]
@@ -30,8 +29,6 @@ const EVENT_BYTES: usize = 504;
 /// This many events with lasting effects outlive their blocks.
 const MAX_LASTING: usize = 5_000;
 
-type Annotated = (Event, Extras);
-
 /// Watches a stream. Clones share the kept events.
 #[derive(Clone, Default)]
 pub(super) struct StoryEvents(Arc<Mutex<Blocks>>);
@@ -39,7 +36,7 @@ pub(super) struct StoryEvents(Arc<Mutex<Blocks>>);
 #[derive(Default)]
 pub(super) struct Kept {
     /// The events by their numbers.
-    pub(super) events: BTreeMap<u64, Annotated>,
+    pub(super) events: BTreeMap<u64, Event>,
     /// The ranges of events in which only routine is missing.
     pub(super) thinned: Vec<RangeInclusive<u64>>,
 }
@@ -47,7 +44,7 @@ pub(super) struct Kept {
 #[derive(Default)]
 struct Blocks {
     blocks: Vec<Block>,
-    lasting: VecDeque<Annotated>,
+    lasting: VecDeque<Event>,
     /// The serial number of the block in which each unfinished wait has begun.
     waits: BTreeMap<Wait, usize>,
     routine: Routine,
@@ -60,7 +57,7 @@ struct Block {
     numbers: RangeInclusive<u64>,
     /// Also contains the later events of the waits that begin here. Without them, a call that has
     /// ended in a dropped block would seem to be stuck.
-    events: Vec<Annotated>,
+    events: Vec<Event>,
     bytes: usize,
 }
 
@@ -95,7 +92,7 @@ impl StoryEvents {
     pub(super) fn kept(&self) -> Option<Kept> {
         let all = self.0.try_lock().ok()?;
         let events = all.blocks.iter().flat_map(|block| &block.events).chain(&all.lasting);
-        let events = events.map(|annotated| (annotated.0.number, annotated.clone())).collect();
+        let events = events.map(|event| (event.number, event.clone())).collect();
         let unbroken = all.blocks.chunk_by(|one, next| one.serial + 1 == next.serial);
         let covered = |run: &[Block]| *run[0].numbers.start()..=*run[run.len() - 1].numbers.end();
         Some(Kept { events, thinned: unbroken.map(covered).collect() })
@@ -104,24 +101,20 @@ impl StoryEvents {
 
 impl Watcher for StoryEvents {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
-        self.see_annotated(event, &Extras::default())
-    }
-
-    fn see_annotated(&mut self, event: &Event, extras: &Extras) -> Option<Reaction> {
-        self.0.lock().ok()?.add(event, extras);
+        self.0.lock().ok()?.add(event);
         None
     }
 }
 
 impl Blocks {
-    fn add(&mut self, event: &Event, extras: &Extras) {
+    fn add(&mut self, event: &Event) {
         if self.blocks.last().is_none_or(|last| last.bytes >= BLOCK_BYTES) {
             self.begin_block(event.number);
         }
         let newest = self.blocks.len() - 1;
         let serial = self.blocks[newest].serial;
         self.blocks[newest].numbers = *self.blocks[newest].numbers.start()..=event.number;
-        let origin = match wait_in(event, extras) {
+        let origin = match wait_in(event) {
             Some((wait, Phase::Begins)) => {
                 self.waits.insert(wait, serial);
                 None
@@ -130,11 +123,11 @@ impl Blocks {
             Some((wait, Phase::Ends)) => self.waits.remove(&wait),
             None => None,
         };
-        if self.routine.includes(event, extras) {
+        if self.routine.includes(event) {
             return;
         }
         let is_needed = |block: &&mut Block| block.serial == serial || Some(block.serial) == origin;
-        self.blocks.iter_mut().filter(is_needed).for_each(|block| block.push(event, extras));
+        self.blocks.iter_mut().filter(is_needed).for_each(|block| block.push(event));
     }
 
     fn begin_block(&mut self, first: u64) {
@@ -154,43 +147,42 @@ impl Blocks {
         // Of several equal maxima, this takes the last, which is the oldest block.
         let farthest = (0..MAX_BLOCKS - NEWEST_BLOCKS).rev().max_by_key(distance);
         let Block { events, numbers, .. } = self.blocks.remove(farthest.unwrap_or_default());
-        let is_own = |(event, _): &Annotated| numbers.contains(&event.number);
+        let is_own = |event: &Event| numbers.contains(&event.number);
         self.lasting.extend(events.into_iter().filter(is_own).filter(is_lasting));
         self.lasting.drain(..self.lasting.len().saturating_sub(MAX_LASTING));
     }
 }
 
 impl Block {
-    fn push(&mut self, event: &Event, extras: &Extras) {
-        let mut extras = extras.clone();
-        // A file has the fact of a message instead of its contents.
-        extras.contents.take_if(|_| event.what.call().is_some_and(is_described_by_fact));
-        self.bytes += EVENT_BYTES + text_bytes(event, &extras);
-        self.events.push((event.clone(), extras));
+    fn push(&mut self, event: &Event) {
+        let mut event = event.clone();
+        event.what.drop_described_contents();
+        self.bytes += EVENT_BYTES + text_bytes(&event);
+        self.events.push(event);
     }
 }
 
 impl Routine {
     /// Whether the event is routine. Must see each event of the run, in order.
-    fn includes(&mut self, event: &Event, extras: &Extras) -> bool {
+    fn includes(&mut self, event: &Event) -> bool {
         let is_routine = match &event.what {
             EventKind::Called { .. } => {
                 self.has_clients = true;
                 false
             }
             EventKind::Planned { .. } | EventKind::Delivered { .. } => true,
-            EventKind::Logged { .. } => extras.about.is_none(),
+            EventKind::Logged { .. } => event.what.about().is_none(),
             EventKind::Saved { server, snapshot_bytes: 0, .. } => {
                 !self.with_snapshot.remove(&server.server)
             }
             EventKind::Saved { server, .. } => !self.with_snapshot.insert(server.server),
-            EventKind::Sent { call } if self.shows_new_leader(call) => false,
+            EventKind::Sent { call, .. } if self.shows_new_leader(call) => false,
             EventKind::Answered { call, .. }
                 if matches!(call.fact, Some(Fact::InstallSnapshot { .. })) =>
             {
                 false
             }
-            what => what.call().is_some_and(is_described_by_fact),
+            what => what.call().is_some_and(Call::is_described_by_fact),
         };
         is_routine && self.has_clients
     }
@@ -201,14 +193,9 @@ impl Routine {
     }
 }
 
-/// Only Raft's messages have facts that describe them.
-fn is_described_by_fact(call: &Call) -> bool {
-    !matches!(call.fact, None | Some(Fact::Other))
-}
-
 /// Returns the wait that an event belongs to.
-fn wait_in(event: &Event, extras: &Extras) -> Option<(Wait, Phase)> {
-    if let Some(About::Lock { client, step, .. }) = extras.about {
+fn wait_in(event: &Event) -> Option<(Wait, Phase)> {
+    if let Some(&About::Lock { client, step, .. }) = event.what.about() {
         let phase = if step == LockStep::Asks { Phase::Begins } else { Phase::Ends };
         return Some((Wait::Lock(client), phase));
     }
@@ -219,12 +206,12 @@ fn wait_in(event: &Event, extras: &Extras) -> Option<(Wait, Phase)> {
         EventKind::Delivered { .. } | EventKind::Failed { .. } => Phase::Ends,
         _ => Phase::Continues,
     };
-    let call = event.what.call().filter(|call| !is_described_by_fact(call))?;
+    let call = event.what.call().filter(|call| !call.is_described_by_fact())?;
     Some((Wait::Call(call.number), phase))
 }
 
 /// Whether no later message shows the effect of this event.
-fn is_lasting((event, _): &Annotated) -> bool {
+fn is_lasting(event: &Event) -> bool {
     match &event.what {
         EventKind::Sharded { did, .. } => !matches!(did, ShardFact::Wrote { .. }),
         EventKind::Started { .. }
@@ -238,18 +225,18 @@ fn is_lasting((event, _): &Annotated) -> bool {
     }
 }
 
-fn text_bytes(event: &Event, extras: &Extras) -> usize {
+fn text_bytes(event: &Event) -> usize {
     let own = match &event.what {
         // The values behind the text of an operation are about as long as that text.
         EventKind::Called { operation, .. } => 2 * operation.len(),
         EventKind::Returned { result: text, .. }
-        | EventKind::Step { text }
+        | EventKind::Step { text, label: None, about: None }
         | EventKind::Logged { text, .. } => text.len(),
         _ => 0,
     };
-    let read = match &extras.about {
+    let read = match event.what.about() {
         Some(About::Read { value, .. }) => value.len(),
         _ => 0,
     };
-    own + read + extras.contents.as_ref().map_or(0, String::len)
+    own + read + event.what.contents().map_or(0, str::len)
 }

@@ -6,7 +6,6 @@ use crate::run_context::RunContext;
 use labrt::record::Mutex;
 use rules::{BrokenInvariant, Groups};
 use std::sync::Arc;
-use trace::file::Extras;
 use trace::{Event, EventKind, Reaction, Watcher};
 
 pub(super) struct Watched {
@@ -31,17 +30,13 @@ pub(super) struct RulesMarker {
 
 impl Watcher for RulesWatcher {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
-        self.see_annotated(event, &Extras::default())
-    }
-
-    fn see_annotated(&mut self, event: &Event, extras: &Extras) -> Option<Reaction> {
-        self.messages.see(event, extras);
+        self.messages.see(event);
         let mut violation = {
             let mut watched = self.watched.lock();
             if watched.ended {
                 return None;
             }
-            let violation = watched.rules.see_with(event, extras.denies);
+            let violation = watched.rules.see(event);
             watched.ended = violation.is_some();
             violation?
         };
@@ -55,23 +50,17 @@ impl Watcher for RulesWatcher {
 
 impl Watcher for RulesMarker {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
-        self.see_annotated(event, &Extras::default())
-    }
-
-    fn see_annotated(&mut self, event: &Event, extras: &Extras) -> Option<Reaction> {
         let mut watched = self.watched.lock();
         // The test's own checks still ask the rules for the latest term, so they see every event.
-        let violation = watched
-            .rules
-            .see_with(event, extras.denies)
-            .filter(|_| !self.has_marked && !watched.ended)?;
+        let violation = watched.rules.see(event).filter(|_| !self.has_marked && !watched.ended)?;
         self.has_marked = true;
         let text = violation.to_string();
         let BrokenInvariant { invariant, evidence, index, .. } = violation;
         Some(Box::new(move || {
             if let Some(recording) = RunContext::current().try_recording() {
-                let event = || EventKind::Violated { text, evidence, index };
-                recording.record_violation(Some(invariant.as_str()), None, event);
+                let cause = Some(invariant.as_str().to_owned());
+                let event = || EventKind::Violated { text, evidence, index, about: None, cause };
+                recording.record_for_readers(event);
             }
         }))
     }

@@ -69,7 +69,7 @@ impl Delays {
             EventKind::Planned { request_delay, reply_delay, .. } => {
                 self.is_disturbed = request_delay + reply_delay > SLOW.as_secs_f64() / 3.0;
             }
-            EventKind::Sent { call } => {
+            EventKind::Sent { call, .. } => {
                 self.calls_under_way += 1;
                 if let Some(append) = Append::of_call(call) {
                     append.carried_runs().for_each(|run| self.on_sent(run.last, at));

@@ -75,8 +75,8 @@ impl Watcher for TrafficWatcher {
             context.habits.lock().delays.see(&event.what, event.at);
         }
         match &event.what {
-            EventKind::Sent { call } => self.on_sent(call, event.at),
-            EventKind::Delivered { call, fact } => {
+            EventKind::Sent { call, .. } => self.on_sent(call, event.at),
+            EventKind::Delivered { call, fact, .. } => {
                 let context = self.context.upgrade()?;
                 let mut habits = context.habits.lock();
                 let flow = habits.traffic.flows.get_mut(&key_of(call)?)?;

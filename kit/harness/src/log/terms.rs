@@ -40,7 +40,7 @@ pub(super) fn term_of(server: &str) -> Option<u64> {
 impl Watcher for ShownTerms {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
         // If messages have no facts, a server may leave term 0 without ever showing it.
-        if let EventKind::Sent { call } = &event.what
+        if let EventKind::Sent { call, .. } = &event.what
             && call.sender().is_some()
             && call.fact.is_none()
         {
@@ -59,7 +59,7 @@ impl Watcher for ShownTerms {
 fn shown_by(event: &EventKind) -> Option<(Incarnation, u64)> {
     let term = |fact: &Option<Fact>| fact.as_ref().filter(|it| **it != Fact::Other).map(Fact::term);
     match event {
-        EventKind::Sent { call } => call.sender().zip(term(&call.fact)),
+        EventKind::Sent { call, .. } => call.sender().zip(term(&call.fact)),
         EventKind::Answered { by, fact, .. } => Some((*by, term(fact)?)),
         EventKind::Said { server, term, .. } | EventKind::Took { server, term, .. } => {
             Some((*server, *term))

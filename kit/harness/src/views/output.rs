@@ -1,6 +1,5 @@
 //! Where the records of the views go: into a file, or into memory together with the events.
 
-use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::path::Path;
@@ -21,7 +20,6 @@ pub(super) struct Output {
 #[derive(Default)]
 pub(super) struct Kept {
     pub(super) events: Vec<Event>,
-    pub(super) denials: BTreeSet<u64>,
     pub(super) records: Vec<Record>,
 }
 
@@ -46,12 +44,6 @@ impl Output {
     pub(super) fn keep(&mut self, event: &Event) {
         if let Some(Kept { events, .. }) = &mut self.kept {
             events.push(event.clone());
-        }
-    }
-
-    pub(super) fn keep_denial(&mut self, event: u64) {
-        if let Some(Kept { denials, .. }) = &mut self.kept {
-            denials.insert(event);
         }
     }
 

@@ -27,16 +27,16 @@ fn vote(events: &Events, number: u64, candidate: usize) {
         fact: Some(fact),
     });
     let (arrival, by) = (10 + number, server(2));
-    events.record(EventKind::Sent { call: call.clone() });
+    events.record(EventKind::Sent { call: call.clone(), contents: None });
     events.record(EventKind::Arrived { call: call.clone(), arrival, at_server: by });
     events.record(EventKind::Saved { server: by, state_bytes: 1, snapshot_bytes: 0 });
     let fact = Some(Fact::Vote { term: 7, granted: true });
-    events.record(EventKind::Answered { call, arrival, by, fact });
+    events.record(EventKind::Answered { call, arrival, by, fact, contents: None, denies: false });
 }
 
 fn begin() -> Events {
     let events = Events::begin(3, |violation| world::fail(violation.to_string()));
-    (0..3).for_each(|number| events.record(EventKind::Started { server: server(number) }));
+    (0..3).for_each(|number| _ = events.record(EventKind::Started { server: server(number) }));
     events
 }
 
@@ -60,8 +60,8 @@ fn tells_nothing() -> Figures {
     let events = begin();
     let (from, rpc) = (Some(Party::Server(server(0))), "Raft.RequestVote".into());
     let call = Arc::new(Call { number: 1, from, to: Some(2), rpc, fact: None });
-    events.record(EventKind::Sent { call: call.clone() });
-    events.record(EventKind::Delivered { call, fact: None });
+    events.record(EventKind::Sent { call: call.clone(), contents: None });
+    events.record(EventKind::Delivered { call, fact: None, contents: None });
     if let Err(problem) = events.end() {
         events.fail(problem, String::new());
     }

@@ -4,14 +4,14 @@
 use course::{CauseId, RELEASE};
 use rules::{BrokenInvariant, Groups};
 use std::fmt;
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use trace::{Event, EventKind};
 
 /// The first release whose events have the field `denies`.
 const FIRST_WITH_DENIALS: (u32, u32) = (2026, 8);
 
 pub(super) struct Verdict<'t> {
-    trace: &'t AnnotatedTrace,
+    trace: &'t Trace,
     /// Says which events are missing. The invariants can be checked only if none is.
     gap: Option<String>,
     /// The first violation that the check finds.
@@ -37,12 +37,12 @@ struct Recorded<'t> {
 }
 
 impl<'t> Verdict<'t> {
-    pub(super) fn of(trace: &'t AnnotatedTrace) -> Verdict<'t> {
+    pub(super) fn of(trace: &'t Trace) -> Verdict<'t> {
         let gap = missing_events(trace);
         if gap.is_some() {
             return Verdict { trace, gap, found: None, refusal: None };
         }
-        let found = first_violation(trace, |event| trace.denials.contains(&event.number));
+        let found = first_violation(trace, false);
         let is_found = |event: &Event| found.as_ref().is_some_and(|it| it.event == event);
         let refusal = doubtful_refusal(trace).filter(|refusal| !is_found(refusal.event));
         Verdict { trace, gap, found, refusal }
@@ -54,8 +54,7 @@ impl<'t> Verdict<'t> {
     }
 
     fn recorded(&self) -> impl Iterator<Item = Recorded<'t>> {
-        let trace = self.trace;
-        trace.events.iter().filter_map(|event| Recorded::of(event, trace))
+        self.trace.events.iter().filter_map(Recorded::of)
     }
 
     fn is_clean(&self) -> bool {
@@ -123,9 +122,9 @@ impl fmt::Display for Verdict<'_> {
 }
 
 impl<'t> Recorded<'t> {
-    fn of(event: &'t Event, trace: &'t AnnotatedTrace) -> Option<Recorded<'t>> {
-        let EventKind::Violated { text, evidence, .. } = &event.what else { return None };
-        let cause = trace.causes.get(&event.number).map(String::as_str);
+    fn of(event: &'t Event) -> Option<Recorded<'t>> {
+        let EventKind::Violated { text, evidence, cause, .. } = &event.what else { return None };
+        let cause = cause.as_deref();
         Some(Recorded { event, text, cause, evidence })
     }
 
@@ -160,7 +159,7 @@ fn name_of(event: &Event) -> String {
     format!("event {}, at {:.6} s,", event.number, event.at.as_secs_f64())
 }
 
-fn missing_events(trace: &AnnotatedTrace) -> Option<String> {
+fn missing_events(trace: &Trace) -> Option<String> {
     if trace.events.first()?.number > 1 {
         let count = trace.missing();
         return Some(format!("the first {count} events are missing (EVENTS=1 writes all)"));
@@ -169,19 +168,23 @@ fn missing_events(trace: &AnnotatedTrace) -> Option<String> {
     Some(format!("events are missing before event {}", event.number))
 }
 
-fn first_violation(trace: &AnnotatedTrace, denies: impl Fn(&Event) -> bool) -> Option<Found<'_>> {
+fn first_violation(trace: &Trace, all_refusals_deny: bool) -> Option<Found<'_>> {
     let mut rules = Groups::new(&trace.header);
     trace.events.iter().find_map(|event| {
-        let violation = rules.see_with(event, denies(event))?;
+        let mut seen = event.clone();
+        if let EventKind::Answered { denies, .. } = &mut seen.what {
+            *denies |= all_refusals_deny;
+        }
+        let violation = rules.see(&seen)?;
         Some(Found { event, violation })
     })
 }
 
-fn doubtful_refusal(trace: &AnnotatedTrace) -> Option<Found<'_>> {
+fn doubtful_refusal(trace: &Trace) -> Option<Found<'_>> {
     if release_of(&trace.header.kit)? >= FIRST_WITH_DENIALS {
         return None;
     }
-    first_violation(trace, |_| true)
+    first_violation(trace, true)
         .filter(|found| found.violation.invariant == CauseId::AckedEntriesKept)
 }
 

@@ -4,7 +4,7 @@
 use course::{CauseGroup, CauseId, Run, SortedMap, SortedSet};
 use std::ops::RangeInclusive;
 use std::path::Path;
-use trace::file::{self, AnnotatedTrace};
+use trace::file::{self, Trace};
 use trace::{Append, Entries as _, Event, EventKind, Fact};
 use viewer::gaps::complete_from;
 
@@ -22,7 +22,7 @@ pub fn is_long(path: &Path) -> bool {
 }
 
 /// Returns `None` if the whole file is needed, or is quick to read.
-pub fn read(path: &Path, run: &Run) -> Option<AnnotatedTrace> {
+pub fn read(path: &Path, run: &Run) -> Option<Trace> {
     let id = CauseId::from_id(&run.failure_cause().id)?;
     // The story of a submit needs Raft's messages.
     if !id.is_of_service() || id.group() == CauseGroup::Submits || !is_long(path) {
@@ -33,7 +33,7 @@ pub fn read(path: &Path, run: &Run) -> Option<AnnotatedTrace> {
 
 /// Also keeps Raft's last messages on each link, because they show the state of a server that is
 /// silent at the end.
-fn read_needed(path: &Path, end_bytes: u64) -> Option<AnnotatedTrace> {
+fn read_needed(path: &Path, end_bytes: u64) -> Option<Trace> {
     let mut left = path.metadata().ok()?.len();
     let mut with_snapshot = SortedSet::new();
     let mut last_messages = SortedMap::new();
@@ -50,7 +50,7 @@ fn read_needed(path: &Path, end_bytes: u64) -> Option<AnnotatedTrace> {
     };
     let mut trace = file::read_chosen(path, &mut is_wanted).ok()?;
     trace.thinned.extend(unbroken);
-    let events = &mut trace.trace.events;
+    let events = &mut trace.events;
     for line in last_messages.values() {
         let event: Event = serde_json::from_str(line).ok()?;
         events.insert(events.partition_point(|known| known.number < event.number), event);
@@ -101,7 +101,7 @@ fn is_needed(line: &str, with_snapshot: &mut SortedSet<String>) -> bool {
 }
 
 /// Whether a group has had no leader at the end, or a leader that has not committed what it had.
-fn is_raft_stuck(trace: &AnnotatedTrace) -> bool {
+fn is_raft_stuck(trace: &Trace) -> bool {
     let end = &trace.events[complete_from(&trace.events)..];
     trace.header.all_groups().into_iter().any(|(_, servers)| {
         let own = |event: &&Event| event.what.server().is_some_and(|it| servers.contains(&it));

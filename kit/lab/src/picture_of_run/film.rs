@@ -16,12 +16,12 @@ use std::path::Path;
 use std::slice::from_ref;
 use std::time::Duration;
 use trace::EventKind;
-use trace::file::{self, AnnotatedTrace};
+use trace::file::{self, Trace};
 
 /// What follows a broken rule.
 pub enum Sequel {
     /// The events up to the harm, and the failure that it is.
-    Harm(Box<AnnotatedTrace>, Box<Run>),
+    Harm(Box<Trace>, Box<Run>),
     NoHarm,
     /// The run ends at the same failure, or has gone another way before it.
     Unknown,
@@ -44,7 +44,7 @@ pub fn play_on(
     origin: &Origin,
     folder: &Path,
     run: &Run,
-    failed: &AnnotatedTrace,
+    failed: &Trace,
 ) -> Result<Sequel, CommandError> {
     eprintln!("playing {} on past the failure, to show what it leads to", origin.test.name);
     let seeds = Seeds::one(run.seed);
@@ -61,7 +61,7 @@ pub fn play_on(
     let built = session.build(Profile::Film)?;
     let played = session.runner(&built).simulate_with_log(&session.tests[0], seeds)?;
     let Some(played) = played else { return Ok(Sequel::Unknown) };
-    let Ok(film) = file::read_annotated(&played.files.file(file::NAME)) else {
+    let Ok(film) = file::read(&played.files.file(file::NAME)) else {
         return Ok(Sequel::Unknown);
     };
     let result = played.result;
@@ -82,7 +82,7 @@ pub fn time_of_failure(run: &Run) -> Duration {
 
 /// Whether two runs have the same events before this time, or before the broken rule. A film marks
 /// that at once, but other threads may run before a test fails.
-fn begins_like(film: &AnnotatedTrace, failed: &AnnotatedTrace, end: Duration) -> bool {
+fn begins_like(film: &Trace, failed: &Trace, end: Duration) -> bool {
     let count = failed.events.partition_point(|event| event.at < end);
     let mark =
         film.events.iter().position(|event| matches!(event.what, EventKind::Violated { .. }));

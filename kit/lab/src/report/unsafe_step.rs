@@ -14,7 +14,7 @@ pub fn is_sought_in(part: &Part) -> bool {
 
 /// Judges the run with this file of events.
 pub fn warning(events: &Path) -> Option<Diagnosis> {
-    let trace = trace::file::read_annotated(events).ok()?;
+    let trace = trace::file::read(events).ok()?;
     let finding = explain::unsafe_step(&trace, course::root())?;
     let mut diagnosis = Diagnosis::new(seen(&finding, language_of_user()));
     diagnosis.is_warning = true;

@@ -21,7 +21,7 @@ impl LogRules {
     pub(crate) fn pass_on_knowledge(&mut self, what: &EventKind, now: Actor) {
         let (peer, fact) = match what {
             EventKind::Arrived { call, .. } => (call.sender().map(|it| it.server), &call.fact),
-            EventKind::Delivered { call, fact } => (call.to, fact),
+            EventKind::Delivered { call, fact, .. } => (call.to, fact),
             _ => return,
         };
         let me = now.by.server;

@@ -23,9 +23,9 @@ fn a_rule_is_broken_or_all_is_legal() {
     ];
     // Only the rules on logs, because these cases may break others.
     let begin = |header: &Header| Rules::new(options(header));
-    let see = |rules: &mut Rules, event: &Event, denies| {
+    let see = |rules: &mut Rules, event: &Event| {
         let now = rules.view.see(event)?;
-        let claims = Claims { denies, term: rules.terms.shown(now.by.server) };
+        let claims = Claims { denies: event.what.denies(), term: rules.terms.shown(now.by.server) };
         rules.terms.see(&event.what, now);
         rules.logs.see(&event.what, now, claims)
     };

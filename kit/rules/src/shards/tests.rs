@@ -23,7 +23,7 @@ fn a_rule_is_broken_or_all_is_legal() {
         };
         Some(format!("{about}: {}", what.as_deref().unwrap_or("nothing")))
     };
-    check(&files, begin, |rules, event, _| rules.see(event), tells);
+    check(&files, begin, |rules, event| rules.see(event), tells);
 }
 
 /// A damaged file may contain such numbers.

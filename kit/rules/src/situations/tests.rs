@@ -18,7 +18,7 @@ fn a_situation_is_reached_or_not() {
         ("snapshots.txt", include_str!("snapshots.txt")),
     ];
     let begin = |header: &Header| (Situations::new(header.servers), Rules::new(options(header)));
-    let see = |(situations, rules): &mut (Situations, Rules), event: &Event, _| {
+    let see = |(situations, rules): &mut (Situations, Rules), event: &Event| {
         situations.see(event);
         rules.see(event)
     };

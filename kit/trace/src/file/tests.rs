@@ -8,7 +8,7 @@ use std::io::Read;
 const WHOLE: &str = include_str!("every_kind.jsonl");
 
 fn read_bytes(bytes: &[u8]) -> Result<Trace, String> {
-    read_from(bytes).map(|read| read.trace).map_err(|error| error.to_string())
+    read_from(bytes).map_err(|error| error.to_string())
 }
 
 /// Writes a trace to a file of at most `limit` bytes.
@@ -58,7 +58,7 @@ fn another_version_and_what_is_no_trace_are_refused() {
     );
     let group = Group { name: String::from("100"), servers: usize::MAX };
     let header = Header { servers: 5, groups: vec![group.clone(), group], ..Header::default() };
-    let damaged = Trace { header, events: Vec::new(), cut_off: None };
+    let damaged = Trace::new(header, Vec::new());
     let problem = refused(&written(&damaged, usize::MAX));
     assert!(problem.ends_with("5 servers, but its groups have 18446744073709551615"));
     for bytes in [&b""[..], b"\n", b"{}", b"  2.290134 S3 raft::election", &[0xff; 9]] {
@@ -94,7 +94,5 @@ fn an_endless_line_ends_the_reading() {
     assert_eq!(refused, "not a trace: line 1 is too long (limit 64 MiB)");
     let trace = read(WHOLE).expect("a readable start");
     assert_eq!(trace.events.len(), 23);
-    assert!(
-        trace.trace.cut_off.expect("a problem").starts_with("line 25 is too long (limit 64 MiB): ")
-    );
+    assert!(trace.cut_off.expect("a problem").starts_with("line 25 is too long (limit 64 MiB): "));
 }

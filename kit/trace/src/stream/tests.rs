@@ -29,7 +29,13 @@ impl Watcher for Notes {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
         self.seen.lock().push(event.clone());
         let stream = self.stream.clone();
-        let react = move || stream.record(EventKind::Step { text: String::from("reaction") });
+        let react = move || {
+            _ = stream.record(EventKind::Step {
+                text: String::from("reaction"),
+                label: None,
+                about: None,
+            })
+        };
         match event.what {
             EventKind::Applied { index, .. } if index % 3 == 0 => Some(Box::new(react)),
             _ => None,
@@ -42,10 +48,13 @@ fn a_watcher_sees_every_event_in_order_and_its_reactions_come_after() {
     let stream = Stream::new(source());
     let seen = Arc::new(Mutex::new(Vec::new()));
     stream.watch(Notes { stream: stream.clone(), seen: seen.clone() });
-    (1..=3).for_each(|index| stream.record(applied(index)));
+    (1..=3).for_each(|index| _ = stream.record(applied(index)));
     let seen = seen.lock();
     assert_eq!(seen.iter().map(|event| event.number).collect::<Vec<_>>(), [1, 2, 3, 4]);
-    assert_eq!(seen[3].what, EventKind::Step { text: String::from("reaction") });
+    assert_eq!(
+        seen[3].what,
+        EventKind::Step { text: String::from("reaction"), label: None, about: None }
+    );
     assert!(
         seen.iter().all(|event| event.thread.is_none()),
         "the thread is recorded only for a file"
@@ -58,7 +67,7 @@ fn threads_record_at_a_time_and_times_do_not_decrease() {
     stream.keep(usize::MAX);
     thread::scope(|scope| {
         for _ in 0..4 {
-            scope.spawn(|| (0..1000).for_each(|index| stream.record(applied(index))));
+            scope.spawn(|| (0..1000).for_each(|index| _ = stream.record(applied(index))));
         }
     });
     let events = stream.recent().expect("no other thread uses the stream");
@@ -73,7 +82,7 @@ fn the_last_events_are_kept_if_asked_for() {
     stream.record(applied(1));
     assert!(!stream.is_kept() && stream.recent().is_some_and(|recent| recent.is_empty()));
     stream.keep(2);
-    (2..=4).for_each(|index| stream.record(applied(index)));
+    (2..=4).for_each(|index| _ = stream.record(applied(index)));
     let recent = stream.recent().expect("no other thread uses the stream");
     assert_eq!(
         recent.into_iter().map(|event| event.what).collect::<Vec<_>>(),

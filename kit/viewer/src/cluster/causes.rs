@@ -10,7 +10,7 @@ impl ClusterState {
         let since = |server: &Incarnation| &self.since[server.server];
         let steps = |call: &Call| self.calls.get(&call.number).unwrap_or(&no_call);
         match &event.what {
-            EventKind::Sent { call } => self.causes_of_request(call),
+            EventKind::Sent { call, .. } => self.causes_of_request(call),
             EventKind::Planned { call, .. } | EventKind::Arrived { call, .. } => {
                 vec![steps(call).sent]
             }
@@ -19,7 +19,7 @@ impl ClusterState {
                 let CallEvents { sent, arrived, .. } = steps(call);
                 vec![*sent, arrived.last().map_or(0, |(_, event)| *event)]
             }
-            EventKind::Answered { call, arrival, by, fact } => {
+            EventKind::Answered { call, arrival, by, fact, .. } => {
                 let (its, arrived) = (since(by), steps(call).arrival(*arrival));
                 let known = &self.servers[by.server];
                 let because = match fact {

@@ -5,7 +5,7 @@ use crate::shard_action::ShardAction;
 use crate::{steps, words};
 use course::StepKind;
 use std::collections::{BTreeMap, BTreeSet};
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use trace::{Event, EventKind, Fact};
 
 /// What an event is about: the request or the reply of a call, or another event, by its number.
@@ -19,7 +19,7 @@ enum Subject {
 impl Subject {
     fn of(event: &Event) -> Subject {
         match &event.what {
-            EventKind::Sent { call }
+            EventKind::Sent { call, .. }
             | EventKind::Planned { call, .. }
             | EventKind::Arrived { call, .. } => Subject::Request(call.number),
             EventKind::Answered { call, .. } | EventKind::Delivered { call, .. } => {
@@ -58,7 +58,7 @@ fn marked_events(
     let arrived: BTreeSet<u64> = events.iter().filter_map(arrived).collect();
     // A request is shown when it arrives, if it does, and a reply when it is sent.
     let shows = |event: &&Event| match &event.what {
-        EventKind::Sent { call } => !arrived.contains(&call.number),
+        EventKind::Sent { call, .. } => !arrived.contains(&call.number),
         EventKind::Planned { .. } | EventKind::Delivered { .. } => false,
         _ => true,
     };
@@ -68,11 +68,7 @@ fn marked_events(
 
 /// Returns the events worth showing, each once: a request when it arrives, and a reply when it is
 /// sent. Routine events are left out, unless they led to the failure.
-pub(super) fn event_lines(
-    events: &[Event],
-    trace: &AnnotatedTrace,
-    shown: &Replay,
-) -> Vec<EventLine> {
+pub(super) fn event_lines(events: &[Event], trace: &Trace, shown: &Replay) -> Vec<EventLine> {
     let header = &trace.header;
     let marked = marked_events(events, &shown.led_to_failure, shown);
     let decisive = marked_events(events, &shown.evidence, shown);
@@ -83,7 +79,7 @@ pub(super) fn event_lines(
     let (mut step, mut joins, mut line) = (0, false, None);
     let (mut started, mut connected) = (BTreeSet::new(), BTreeSet::new());
     for event in events {
-        let (between, kind) = (shown.between.get(&event.number), steps::kind(trace, event));
+        let (between, kind) = (shown.between.get(&event.number), steps::kind(event));
         let led_to_failure = marked.contains(&event.number) || between.is_some();
         let need = need(event, &decisive, shown);
         // At first, every server starts and is connected. Then the test begins. An event that a
@@ -170,9 +166,9 @@ fn need(event: &Event, decisive: &BTreeSet<u64>, shown: &Replay) -> Need {
 }
 
 /// Returns the numbers of the arrivals whose request is shown on the marked line of its reply.
-fn exchanges(events: &[Event], trace: &AnnotatedTrace, marked: &BTreeSet<u64>) -> BTreeSet<u64> {
+fn exchanges(events: &[Event], trace: &Trace, marked: &BTreeSet<u64>) -> BTreeSet<u64> {
     let replies = events.iter().filter(|event| marked.contains(&event.number));
-    let replies = replies.filter(|event| trace.replies.contains_key(&event.number));
+    let replies = replies.filter(|event| event.what.reply().is_some());
     let arrival = |event: &Event| match &event.what {
         EventKind::Answered { call, arrival, .. } if trace.requests.contains_key(&call.number) => {
             Some(*arrival)
@@ -182,7 +178,7 @@ fn exchanges(events: &[Event], trace: &AnnotatedTrace, marked: &BTreeSet<u64>) -
     replies.filter_map(arrival).collect()
 }
 
-fn text(event: &Event, trace: &AnnotatedTrace, shown: &Replay) -> String {
+fn text(event: &Event, trace: &Trace, shown: &Replay) -> String {
     let mut text = words::exchange(event, trace).unwrap_or_else(|| {
         let (who, _, what) = words::parts_with_contents(event, trace);
         format!("{who}  {what}")
@@ -204,13 +200,13 @@ fn text(event: &Event, trace: &AnnotatedTrace, shown: &Replay) -> String {
 }
 
 /// Whether an event deserves a line even if it did not lead to the failure.
-fn is_notable(event: &Event, trace: &AnnotatedTrace, shown: &Replay) -> bool {
+fn is_notable(event: &Event, trace: &Trace, shown: &Replay) -> bool {
     let shards = &shown.cluster.shards;
     match &event.what {
         EventKind::Called { .. } | EventKind::Returned { .. } => shown.is_about_service,
         // In a sharded service, groups and clerks ask the controllers all the time.
         EventKind::Answered { by, .. } if shown.is_about_service => {
-            trace.replies.contains_key(&event.number)
+            event.what.reply().is_some()
                 && !service::is_raft_message(event, &trace.header)
                 && (!shards.has_any_group() || shards.group_of(by.server).is_some())
         }

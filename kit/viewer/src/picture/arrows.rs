@@ -35,7 +35,7 @@ pub fn arrows(trace: &Trace, rows: &[Row<'_>]) -> Vec<Arrow> {
     let mut arrows: Vec<Arrow> = Vec::new();
     let mut places: SortedMap<u64, usize> = SortedMap::new();
     for (row, event) in rows.iter().map(|row| &row.event.what).enumerate() {
-        if let EventKind::Sent { call } = event {
+        if let EventKind::Sent { call, .. } = event {
             places.insert(call.number, arrows.len());
             let to_lane = call.to.map_or(0, lane_of_server);
             arrows.push(Arrow { sent: row, to_lane, ..Arrow::default() });

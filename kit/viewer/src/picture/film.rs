@@ -3,7 +3,7 @@
 
 use crate::picture::rows::Row;
 use serde::Serialize;
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use trace::states::Record;
 use trace::{About, Event, EventKind};
 
@@ -31,7 +31,7 @@ struct Cut {
 }
 
 impl Film {
-    pub fn of(trace: &AnnotatedTrace, rows: &[Row<'_>]) -> Film {
+    pub fn of(trace: &Trace, rows: &[Row<'_>]) -> Film {
         let mut film = Film { timers: timers(trace, rows.len()), ..Film::default() };
         let mut cuts: Vec<Cut> = Vec::new();
         let mut last_call = 0;
@@ -40,7 +40,7 @@ impl Film {
             while rows.get(row).is_some_and(|it| it.event.number < event.number) {
                 row += 1;
             }
-            if let EventKind::Sent { call } = &event.what {
+            if let EventKind::Sent { call, .. } = &event.what {
                 last_call = last_call.max(call.number);
             }
             if let EventKind::Violated { index, .. } = &event.what {
@@ -49,7 +49,7 @@ impl Film {
             let count = cuts.len();
             cuts.retain(|cut| !cut.has_ended_by(event));
             let mut has_changed = cuts.len() < count;
-            match trace.about.get(&event.number) {
+            match event.what.about() {
                 Some(About::Links { is_partition, cuts: links }) => {
                     has_changed = true;
                     for &(from, to, is_cut) in links {
@@ -97,7 +97,7 @@ impl Cut {
 
 /// Returns about `most` changes, the last ones. A view may show the time of a reset instead of
 /// a deadline. Such a timer has no length.
-fn timers(trace: &AnnotatedTrace, most: usize) -> Vec<Vec<(u64, u64)>> {
+fn timers(trace: &Trace, most: usize) -> Vec<Vec<(u64, u64)>> {
     let mut timers = vec![Vec::new(); trace.header.servers];
     if trace.states.iter().any(|record| matches!(record, Record::Problem { .. })) {
         return timers;

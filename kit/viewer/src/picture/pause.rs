@@ -40,6 +40,7 @@ pub fn insert(pause: &Pause, rows: &mut Vec<Row<'_>>, header: &Header) {
             server: server.map(String::from),
             topic: String::new(),
             text: action.text.replace("->", "→"),
+            about: None,
         };
         let number = rows[..place].last().map_or(0, |row| row.event.number);
         let event = Event { number, at, thread: Some(action.thread.clone()), what };

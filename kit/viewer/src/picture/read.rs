@@ -5,7 +5,7 @@ use serde_json::Value;
 use std::fs::{self, File};
 use std::io::Read;
 use std::path::Path;
-use trace::file::{self, AnnotatedTrace};
+use trace::file::{self, Trace};
 
 /// The events of a run that passed and began in the same way.
 pub const PASSING_FILE: &str = "passing.jsonl";
@@ -61,9 +61,9 @@ fn optional<T>(
     if path.exists() { read(path).map(Some) } else { Ok(None) }
 }
 
-fn read_trace(path: &Path) -> Result<AnnotatedTrace, String> {
+fn read_trace(path: &Path) -> Result<Trace, String> {
     check_size(path, "`head -c 200M FILE >smaller.jsonl` keeps the beginning, which can be drawn")?;
-    file::read_annotated(path).map_err(|error| format!("{}: {error}", path.display()))
+    file::read(path).map_err(|error| format!("{}: {error}", path.display()))
 }
 
 fn read_history(path: &Path) -> Result<Value, String> {

@@ -9,7 +9,7 @@ use crate::words;
 use course::{SortedMap, SortedSet, StepKind};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
-use trace::file::{AnnotatedTrace, Header};
+use trace::file::{Header, Trace};
 use trace::{Call, Event, EventKind, Fact, Party, Server};
 
 /// An event to draw.
@@ -115,7 +115,7 @@ impl Kind {
 }
 
 /// Returns the rows of a trace, in order.
-pub fn rows<'t>(trace: &'t AnnotatedTrace, notes: Option<&'t dyn StepNotes>) -> Vec<Row<'t>> {
+pub fn rows<'t>(trace: &'t Trace, notes: Option<&'t dyn StepNotes>) -> Vec<Row<'t>> {
     let mut cluster = ClusterState::new(&trace.header);
     let violated = |event: &Event| matches!(event.what, EventKind::Violated { .. });
     let last = trace.events.iter().rposition(violated);
@@ -167,7 +167,7 @@ pub fn rows<'t>(trace: &'t AnnotatedTrace, notes: Option<&'t dyn StepNotes>) -> 
         } else if event.what.call().is_some_and(|call| is_poll(call, &cluster)) {
             Kind::Poll
         } else {
-            Kind::of(event, steps::kind(trace, event))
+            Kind::of(event, steps::kind(event))
         };
         let now = |server: usize| &cluster.servers[server];
         let told = |(server, before): &(usize, Server)| is_notable_change(before, now(*server));
@@ -193,6 +193,7 @@ impl Row<'_> {
             server: Some(header.server_name(change.step.server.server)),
             topic: String::new(),
             text: change.text().replace("->", "→"),
+            about: None,
         };
         let event = Event {
             number: next.number.saturating_sub(1),
@@ -267,7 +268,7 @@ fn resolve_hidden_causes(causes: Vec<u64>, instead: &BTreeMap<u64, Vec<u64>>) ->
 
 /// Returns who an event is about, and what happened. Many events have the same second part, so a
 /// page contains few different strings.
-pub fn words(event: &Event, trace: &AnnotatedTrace) -> (String, String) {
+pub fn words(event: &Event, trace: &Trace) -> (String, String) {
     match words::parts_with_contents(event, trace) {
         (who, _, what) if who == "--" => (String::new(), what),
         (who, verb, what) => (format!("{who} {verb}").trim_end().replace("->", "→"), what),

@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::time::Duration;
 use trace::EventKind;
-use trace::file::{AnnotatedTrace, Trace};
+use trace::file::Trace;
 
 /// The largest number of causes that a row contains. A violation keeps all of its causes.
 const MAX_CAUSES: usize = 8;
@@ -76,7 +76,7 @@ impl PageRun {
     /// Creates a run from at most `most_rows` rows of a trace. Adds to `notices` what the reader
     /// must know. The events of the diagnosis are never omitted.
     pub fn new(
-        trace: &AnnotatedTrace,
+        trace: &Trace,
         notes: Option<&dyn StepNotes>,
         diagnosis: Option<&Diagnosis>,
         most_rows: usize,
@@ -122,7 +122,7 @@ impl PageRun {
             arrows: arrows::arrows(trace, &rows),
             stops: stops(&rows, &states),
             states,
-            bars: bars(trace, &rows),
+            bars: bars(&rows),
             film: Film::of(trace, &rows),
             shards,
             service,
@@ -278,11 +278,11 @@ fn deltas(values: impl Iterator<Item = u64>) -> Vec<u64> {
 }
 
 /// Returns what the test says about the network, with the first and last row of each state.
-fn bars(trace: &AnnotatedTrace, rows: &[Row<'_>]) -> Vec<(usize, usize, String)> {
+fn bars(rows: &[Row<'_>]) -> Vec<(usize, usize, String)> {
     let mut bars: Vec<(usize, usize, String)> = Vec::new();
     let mut open: Option<(usize, &str)> = None;
     for (place, row) in rows.iter().enumerate() {
-        let state = steps::kind(trace, &row.event).and_then(steps::network_state);
+        let state = steps::kind(&row.event).and_then(steps::network_state);
         let Some(name) = state else { continue };
         if let Some((first, name)) = open.take() {
             bars.push((first, place, name.to_owned()));

@@ -9,7 +9,7 @@ use crate::shards::shard_of;
 use commands::{Command, Commands};
 use serde::Serialize;
 use std::collections::BTreeMap;
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use trace::{About, Event, EventKind, LockStep, ShardFact};
 use values::{KeyValue, Values};
 
@@ -57,7 +57,7 @@ struct Operation {
 
 impl Service {
     /// Returns `None` for a run without clients. An operation is left out with its return's row.
-    pub fn of(trace: &AnnotatedTrace, rows: &[Row<'_>], kept: &[bool]) -> Option<Service> {
+    pub fn of(trace: &Trace, rows: &[Row<'_>], kept: &[bool]) -> Option<Service> {
         let mut service = Service::default();
         let mut values = Values::new(trace.missing() == 0 && crate::gaps::gap(trace).is_none());
         let mut pending = BTreeMap::new();
@@ -65,11 +65,12 @@ impl Service {
         let evidence = evidence(trace);
         let mut place = 0;
         for (row, is_kept) in rows.iter().zip(kept) {
-            let about = trace.about.get(&row.id);
+            // A row for a change of state only borrows its event.
+            let about = row.event.what.about().filter(|_| row.id == row.event.number);
             service.see_owners(place, &row.event, about);
             commands.see(row, place, &pending, &service.operations, &trace.header);
             match &row.event.what {
-                EventKind::Called { client, operation } => {
+                EventKind::Called { client, operation, .. } => {
                     let key = about.and_then(About::key);
                     values.call(*client, about);
                     if let Some(earlier) = pending.insert(*client, service.operations.len()) {
@@ -86,7 +87,7 @@ impl Service {
                         ..Operation::default()
                     });
                 }
-                EventKind::Returned { client, result } => {
+                EventKind::Returned { client, result, .. } => {
                     if let Some(position) = pending.remove(client) {
                         let operation = &mut service.operations[position];
                         operation.returned = Some(place);
@@ -160,7 +161,7 @@ impl Service {
 }
 
 /// Returns the events that prove the failure, if it is a wrong answer.
-fn evidence(trace: &AnnotatedTrace) -> &[u64] {
+fn evidence(trace: &Trace) -> &[u64] {
     let last = trace.events.iter().rev().find_map(|event| match &event.what {
         EventKind::Violated { evidence, .. } => Some(evidence.as_slice()),
         _ => None,

@@ -27,9 +27,14 @@ fn told(data: &Value) -> Vec<String> {
 fn servers_that_are_shut_down_at_the_end_are_no_part_of_the_story() {
     let mut picture = picture("S1 crashed\nS1 started\nS0 S1 crashed\n!! broken");
     let last = "one vote a term: S0 voted twice\n  S0 in term 1";
-    let violation = picture.trace.as_mut().and_then(|trace| trace.trace.events.last_mut());
-    violation.expect("a violation").what =
-        EventKind::Violated { text: last.to_owned(), evidence: Vec::new(), index: None };
+    let violation = picture.trace.as_mut().and_then(|trace| trace.events.last_mut());
+    violation.expect("a violation").what = EventKind::Violated {
+        text: last.to_owned(),
+        evidence: Vec::new(),
+        index: None,
+        about: None,
+        cause: None,
+    };
     let data = data(&picture);
     assert_eq!(told(&data), ["starts", "starts", "crashes", "restarts", last]);
     assert_eq!(data["failure"], last);
@@ -38,8 +43,7 @@ fn servers_that_are_shut_down_at_the_end_are_no_part_of_the_story() {
 #[test]
 fn a_page_holds_any_text() {
     let mut picture = picture("-- </script><!-- & \u{2028}.");
-    picture.trace.as_mut().expect("the picture has a trace").trace.header.test =
-        String::from("<b>");
+    picture.trace.as_mut().expect("the picture has a trace").header.test = String::from("<b>");
     let html = picture.html();
     assert!(html.contains("<title>&lt;b>, seed 0</title>"));
     assert!(html.contains(r#""seed":"0""#), "JavaScript would round a long number");
@@ -78,7 +82,7 @@ fn of_too_many_events_those_near_the_end_are_kept_and_before_them_what_matters()
 #[test]
 fn a_line_of_the_log_follows_from_what_its_thread_did_last() {
     let mut picture = picture("S1 logged hm\nS1 logged hm");
-    let events = &mut picture.trace.as_mut().expect("the picture has a trace").trace.events;
+    let events = &mut picture.trace.as_mut().expect("the picture has a trace").events;
     for (event, thread) in events.iter_mut().zip(["S1/ticker", "test", "S1/ticker", "S1/other"]) {
         event.thread = Some(thread.to_owned());
     }
@@ -92,7 +96,10 @@ fn the_kind_of_a_step_decides_how_it_is_drawn_and_its_text_does_not() {
         let trace = picture.trace.as_mut().expect("the picture has a trace");
         let kinds = ["partition", "check-held", "crash"]
             .map(|kind| trace::file::StepLabel { kind: kind.into(), server: Some("S1".into()) });
-        trace.step_labels = (3..).zip(kinds).collect();
+        for (event, kind) in trace.events[2..].iter_mut().zip(kinds) {
+            let EventKind::Step { label, .. } = &mut event.what else { panic!("{event:?}") };
+            *label = Some(kind);
+        }
         let data = data(&picture);
         json!([data["runs"][0]["kinds"], data["runs"][0]["bars"]])
     };

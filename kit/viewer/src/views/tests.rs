@@ -4,15 +4,15 @@ use super::StepNotes;
 use crate::{Entry, FailureFocus, Picture, RunEnding};
 use std::rc::Rc;
 use std::time::Duration;
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use trace::states::{Record, State, Step, Variable, ViewProblem};
 use trace::{Incarnation, Role};
 
 const S0: Incarnation = Incarnation { server: 0, number: 1 };
 
 /// Returns a run in which S0 goes through these states after event 3, and no message shows them.
-fn run(states: &[State], end: Option<Record>) -> AnnotatedTrace {
-    let mut trace = AnnotatedTrace::from(trace_text::trace("-- wait\n-- wait more\n!! broken"));
+fn run(states: &[State], end: Option<Record>) -> Trace {
+    let mut trace = trace_text::trace("-- wait\n-- wait more\n!! broken");
     let place = String::from("raft/src/lib.rs:7");
     trace.states.push(Record::First { server: S0, after: 3, place, state: State::default() });
     trace.states.extend(states.iter().map(|state| {
@@ -39,7 +39,7 @@ fn leader(matched: u64) -> State {
     state
 }
 
-fn first_server(trace: &AnnotatedTrace) -> String {
+fn first_server(trace: &Trace) -> String {
     let ending = RunEnding::of(trace, FailureFocus::Check, Duration::from_secs(9));
     format!("{:#}", ending.servers[0]).replace(", disconnected", "")
 }
@@ -72,7 +72,7 @@ fn a_report_shows_the_real_state_only_if_it_was_recorded_to_the_end() {
 #[test]
 fn a_variable_that_the_view_leaves_out_comes_from_the_events() {
     let mut trace = run(&[candidate()], end());
-    trace.trace = trace_text::trace("S0 applied 1\n!! broken");
+    trace.events = trace_text::trace("S0 applied 1\n!! broken").events;
     assert_eq!(first_server(&trace), "t2 candidate, log to 0, commit 1");
 }
 
@@ -118,7 +118,7 @@ fn the_wrong_step_is_marked_even_if_it_only_resets_the_timer() {
 #[test]
 fn a_server_keeps_the_state_in_which_it_crashed() {
     let mut trace = run(&[leader(4)], None);
-    trace.trace = trace_text::trace("S0 crashed\n-- wait\n!! broken");
+    trace.events = trace_text::trace("S0 crashed\n-- wait\n!! broken").events;
     let state = Some(State { role: Role::Follower, ..leader(4) });
     trace.states.push(Record::Step(Step {
         server: S0,

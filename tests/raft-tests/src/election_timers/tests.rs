@@ -7,7 +7,7 @@ const HEARTBEAT: Duration = Duration::from_millis(100);
 
 /// Server 1 sends a request.
 fn sends(fact: Option<Fact>) -> EventKind {
-    EventKind::Sent { call: call(1, 0, fact) }
+    EventKind::Sent { call: call(1, 0, fact), contents: None }
 }
 
 /// Server 1 answers a request.
@@ -16,7 +16,14 @@ fn answers(request: Fact, reply: Fact) -> EventKind {
 }
 
 fn answers_told(request: Option<Fact>, fact: Option<Fact>) -> EventKind {
-    EventKind::Answered { call: call(0, 1, request), arrival: 1, by: first(1), fact }
+    EventKind::Answered {
+        call: call(0, 1, request),
+        arrival: 1,
+        by: first(1),
+        fact,
+        contents: None,
+        denies: false,
+    }
 }
 
 fn accepts(term: u64) -> EventKind {

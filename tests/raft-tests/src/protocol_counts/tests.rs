@@ -17,7 +17,10 @@ fn counts(events: impl IntoIterator<Item = EventKind>) -> ProtocolCounts {
 #[test]
 fn requests_of_one_term_are_one_election() {
     let requests = [(0, 3), (0, 3), (0, 4), (1, 4)];
-    let request = |(from, term)| EventKind::Sent { call: call(from, 1 - from, request_vote(term)) };
+    let request = |(from, term)| EventKind::Sent {
+        call: call(from, 1 - from, request_vote(term)),
+        contents: None,
+    };
     let counts = counts(requests.map(request));
     assert_eq!(counts.elections_without(ServerId(1)), 2);
     assert_eq!(counts.elections_without(ServerId(0)), 1);
@@ -27,7 +30,7 @@ fn requests_of_one_term_are_one_election() {
 fn refusals_in_the_leaders_term_are_rounds_of_a_conflict() {
     let counts = counts([(3, false), (3, true), (4, false)].map(|(term, matched)| {
         let (call, fact) = (call(0, 1, append(3)), Some(Fact::Appended { term, matched }));
-        EventKind::Answered { call, arrival: 1, by: first(1), fact }
+        EventKind::Answered { call, arrival: 1, by: first(1), fact, contents: None, denies: false }
     }));
     assert_eq!(counts.conflicts_of(ServerId(1)), 1);
     assert_eq!(counts.conflicts_of(ServerId(0)), 0);
@@ -38,7 +41,7 @@ fn a_server_is_told_the_latest_term_of_the_replies_that_reach_it() {
     assert_eq!(counts([]).told_by_replies(ServerId(0)), Term(0));
     let counts = counts([5, 0].map(|term| {
         let fact = Some(Fact::Vote { term, granted: false });
-        EventKind::Delivered { call: call(0, 1, request_vote(3)), fact }
+        EventKind::Delivered { call: call(0, 1, request_vote(3)), fact, contents: None }
     }));
     assert_eq!(counts.told_by_replies(ServerId(0)), Term(5));
     assert_eq!(counts.told_by_replies(ServerId(1)), Term(0));
@@ -48,8 +51,12 @@ fn a_server_is_told_the_latest_term_of_the_replies_that_reach_it() {
 /// answered it, and it cannot have heard of a later term, that counts, and then once.
 #[test]
 fn a_leader_that_is_answered_does_not_stand() {
-    let sent = |fact: Fact| EventKind::Sent { call: call(0, 1, fact) };
-    let reply = |fact: Option<Fact>| EventKind::Delivered { call: call(0, 1, append(2)), fact };
+    let sent = |fact: Fact| EventKind::Sent { call: call(0, 1, fact), contents: None };
+    let reply = |fact: Option<Fact>| EventKind::Delivered {
+        call: call(0, 1, append(2)),
+        fact,
+        contents: None,
+    };
     let appended = |term| reply(Some(Fact::Appended { term, matched: true }));
     let asked =
         EventKind::Arrived { call: call(1, 0, request_vote(3)), arrival: 1, at_server: first(0) };

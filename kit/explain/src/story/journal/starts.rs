@@ -36,8 +36,7 @@ pub(super) fn of<'t>(timeline: &Timeline<'t>) -> Vec<Start<'t>> {
         if let Some(server) = event.what.incarnation() {
             unknown_terms.extend(logs.entry(server).or_default().see(&event.what));
         }
-        let Some(Note { server, step: JournalStep::Saved { command }, .. }) =
-            Note::of(timeline, event)
+        let Some(Note { server, step: JournalStep::Saved { command }, .. }) = Note::of(event)
         else {
             continue;
         };
@@ -60,7 +59,7 @@ impl Log {
                 self.state_bytes = *state_bytes;
                 None
             }
-            EventKind::Sent { call } => self.see_request(call.fact.as_ref()?),
+            EventKind::Sent { call, .. } => self.see_request(call.fact.as_ref()?),
             _ => None,
         }
     }

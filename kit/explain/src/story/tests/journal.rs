@@ -38,12 +38,12 @@ fn after_rivals(steps: &str, id: CauseId) -> Vec<String> {
 fn after(steps: &str, id: CauseId) -> Vec<String> {
     let mut trace = annotated(&format!("{steps}\n!! failed"));
     let mut running = BTreeMap::new();
-    for event in &mut trace.trace.events {
+    for event in &mut trace.events {
         match &mut event.what {
             EventKind::Started { server } => _ = running.insert(server.server, *server),
             EventKind::Saved { state_bytes, .. } => *state_bytes = event.number as usize,
-            EventKind::Step { text } => {
-                trace.about.extend(note(text, &running).map(|about| (event.number, about)));
+            EventKind::Step { text, about, .. } => {
+                *about = note(text, &running).map(Box::new);
             }
             _ => {}
         }

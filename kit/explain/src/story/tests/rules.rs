@@ -67,7 +67,7 @@ fn replicas_disagree_only_if_no_write_is_in_between() {
 fn replicas_that_give_up_different_values_are_named() {
     let mut trace = annotated("groups C:1 100:3\n100.0 saved\n100.1 saved\n!! other values");
     let mut reports = Vec::new();
-    for event in &mut trace.trace.events {
+    for event in &mut trace.events {
         match &mut event.what {
             EventKind::Saved { server, .. } => {
                 let digest = ShardFact::digest_of([("key", server.to_string())]);
@@ -124,7 +124,7 @@ fn a_test_that_times_out_while_operations_return_is_slow() {
 }
 
 /// Returns 40 gets of 80 ms. The handler of each waits for 60 ms, and then Raft saves its entry.
-fn slow_gets() -> AnnotatedTrace {
+fn slow_gets() -> Trace {
     let round = |tenth| {
         format!(
             "at {tenth}00\n{GET}\nc{tenth}: client 1 -> S0 KV.Get arrived | Get
@@ -134,7 +134,7 @@ fn slow_gets() -> AnnotatedTrace {
     };
     let mut trace = annotated(&format!("{}!! slow", String::from_iter((10..50).map(round))));
     let mut waits = Vec::new();
-    for event in &mut trace.trace.events {
+    for event in &mut trace.events {
         match &mut event.what {
             EventKind::Saved { state_bytes, .. } => *state_bytes = event.number as usize,
             EventKind::Returned { .. } => waits.push(trace::LongestWait {
@@ -145,7 +145,7 @@ fn slow_gets() -> AnnotatedTrace {
                 count: 1,
             }),
             EventKind::Violated { .. } => {
-                trace.about.insert(event.number, About::LongestWaits(waits.clone()));
+                event.what.set_about(Some(About::LongestWaits(waits.clone())));
             }
             _ => {}
         }
@@ -196,7 +196,7 @@ fn a_client_is_silent_only_since_the_gap_in_the_events() {
         "{GET}\nclient 1 -> S0 KV.Get arrived | Get\n-- missing\n\
          at 3000\n-- wait\nat 5000\n!! waits"
     ));
-    trace.trace.events.remove(trace.events.len() - 3);
+    trace.events.remove(trace.events.len() - 3);
     let rows = texts(&trace, Cause::new(CauseKind::Check, CauseId::ClerkAnswered, ""));
     assert_shows(&rows, &["has sent nothing since 3.000 s"]);
 }
@@ -207,11 +207,17 @@ fn replicas_that_disagree_after_a_snapshot_suggest_the_snapshot() {
         let mut trace = annotated(&format!(
             "groups C:1 100:2 101:1\n100.0 wrote c4\n{between}\n{writer} wrote c3\n!! they differ"
         ));
-        let events = &mut trace.trace.events;
+        let events = &mut trace.events;
         let writes = events.iter().filter(|it| matches!(it.what, EventKind::Sharded { .. }));
         let evidence = writes.map(|event| event.number).collect();
         let failure = events.last_mut().expect("the failure");
-        failure.what = EventKind::Violated { text: String::new(), evidence, index: None };
+        failure.what = EventKind::Violated {
+            text: String::new(),
+            evidence,
+            index: None,
+            about: None,
+            cause: None,
+        };
         let cause = Some(Cause::new(CauseKind::BrokenRule, CauseId::WriteAcceptedOnce, ""));
         let run = Run { verdict: RunVerdict::Fail, cause, ..Run::default() };
         let evidence =

@@ -13,26 +13,28 @@ const UNANSWERED_FREEZE: &str = "f: client 2 -> G1.1 KV.Move | Freeze { shard: 0
 const NO_INSTALL: &str = "configuration 2 was published with no request to G2 for shard 0";
 
 /// Returns a run in which G2 refuses a client for ever after these steps.
-fn refused_after(steps: &[&str]) -> AnnotatedTrace {
+fn refused_after(steps: &[&str]) -> Trace {
     let retries = looped("client 1 -> G2.0 KV.Use silent | Get | WrongGroup");
     let steps = steps.join("\n");
     annotated(&format!("{SHARDED}\n{steps}\nclient 1 called | get \"k2\"\n{retries}!! it waits"))
 }
 
 /// Returns the rows of a story, the most important first.
-fn ranked(trace: &AnnotatedTrace, id: CauseId) -> Vec<String> {
+fn ranked(trace: &Trace, id: CauseId) -> Vec<String> {
     let mut details = finding(trace, Cause::new(CauseKind::Check, id, "")).details;
     details.sort_by_key(|detail| detail.rank);
     details.iter().map(|detail| detail.text.text(Language::English)).collect()
 }
 
-fn stall(trace: &AnnotatedTrace) -> Vec<String> {
+fn stall(trace: &Trace) -> Vec<String> {
     ranked(trace, CauseId::ClerkAnswered)
 }
 
 /// Removes the steps whose text is `missing`.
-fn with_gap(mut trace: AnnotatedTrace) -> AnnotatedTrace {
-    trace.trace.events.retain(|event| event.what != EventKind::Step { text: "missing".into() });
+fn with_gap(mut trace: Trace) -> Trace {
+    trace.events.retain(|event| {
+        event.what != EventKind::Step { text: "missing".into(), label: None, about: None }
+    });
     trace
 }
 

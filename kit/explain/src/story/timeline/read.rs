@@ -7,7 +7,7 @@ use crate::story::exchange::Exchange;
 use course::SortedSet;
 use std::collections::BTreeMap;
 use std::time::Duration;
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 use trace::{About, Call, Event, EventKind, Fact, Party, ShardFact};
 
 /// Positions in a timeline's lists while it is read.
@@ -24,7 +24,7 @@ struct Open<'t> {
 }
 
 impl<'t> Timeline<'t> {
-    pub fn of(trace: &'t AnnotatedTrace, events: &'t [Event]) -> Timeline<'t> {
+    pub fn of(trace: &'t Trace, events: &'t [Event]) -> Timeline<'t> {
         let groups = trace.header.all_groups().into_iter();
         let gaps = Gaps::of(trace, events);
         let mut timeline = Timeline {
@@ -47,7 +47,7 @@ impl<'t> Timeline<'t> {
     }
 
     fn see(&mut self, event: &'t Event, open: &mut Open<'t>) -> Option<()> {
-        let about = self.trace.about.get(&event.number);
+        let about = event.what.about();
         if let Some(About::Configuration { number, owners }) = about {
             match event.what {
                 EventKind::Returned { .. } => self.add_configuration(event, *number, owners),
@@ -55,7 +55,7 @@ impl<'t> Timeline<'t> {
             }
         }
         match &event.what {
-            EventKind::Called { client, operation } => {
+            EventKind::Called { client, operation, .. } => {
                 open.operations.insert(*client, self.operations.len());
                 self.operations.push(Operation {
                     client: *client,
@@ -69,7 +69,7 @@ impl<'t> Timeline<'t> {
                     attempts: Vec::new(),
                 });
             }
-            EventKind::Returned { client, result } => {
+            EventKind::Returned { client, result, .. } => {
                 let operation = &mut self.operations[open.operations.remove(client)?];
                 operation.returned = Some(event);
                 operation.result = result;
@@ -78,7 +78,7 @@ impl<'t> Timeline<'t> {
             EventKind::Sharded { did: ShardFact::Configured { configuration, owners }, .. } => {
                 self.add_configuration(event, *configuration, owners);
             }
-            EventKind::Sent { call } => match call.fact {
+            EventKind::Sent { call, .. } => match call.fact {
                 Some(Fact::AppendEntries { term, .. }) => self.add_leader(event, term, open)?,
                 _ => self.add_request(event, call, open)?,
             },
@@ -111,7 +111,7 @@ impl<'t> Timeline<'t> {
 
     fn add_reply(&mut self, event: &'t Event, call: &Call, open: &Open<'t>) -> Option<()> {
         let known = &mut self.exchanges[*open.calls.get(&call.number)?];
-        let reply = self.trace.replies.get(&event.number).map(String::as_str);
+        let reply = event.what.reply();
         let answered = Exchange { answered: Some(event), reply, ..*known };
         match known.answered {
             None => *known = answered,

@@ -25,10 +25,11 @@ impl Run {
         first
     }
 
-    fn add(&mut self, what: EventKind, about: Option<About>) -> u64 {
+    fn add(&mut self, mut what: EventKind, about: Option<About>) -> u64 {
         self.count += 1;
+        what.set_about(about);
         let event = Event { number: self.count, at: Duration::ZERO, thread: None, what };
-        self.events.see_annotated(&event, &Extras { about, ..Extras::default() });
+        self.events.see(&event);
         self.count
     }
 
@@ -69,7 +70,8 @@ fn a_call_that_is_meant_to_wait_does_not_displace_a_later_stall() {
 fn the_wait_for_a_lock_keeps_its_beginning_although_each_poll_returns() {
     let mut run = Run::default();
     let about = About::Lock { client: 2, key: "A".into(), step: LockStep::Asks };
-    let asked = run.add(EventKind::Step { text: String::new() }, Some(about));
+    let asked =
+        run.add(EventKind::Step { text: String::new(), label: None, about: None }, Some(about));
     run.play(OTHER_CLIENT, MANY);
     assert!(run.covers(asked, asked + 1_000));
 }
@@ -100,8 +102,11 @@ fn rafts_routine_is_omitted_only_if_the_test_has_clients() {
 fn long_texts_count_against_the_limit() {
     let mut run = Run::default();
     for _ in 0..1_000 {
-        run.add(EventKind::Called { client: 1, operation: "x".repeat(BLOCK_BYTES / 8) }, None);
+        run.add(
+            EventKind::Called { client: 1, operation: "x".repeat(BLOCK_BYTES / 8), about: None },
+            None,
+        );
     }
     assert!(run.kept().events.len() <= 4 * MAX_BLOCKS);
-    assert!(size_of::<Annotated>() + size_of::<Call>() <= EVENT_BYTES);
+    assert!(size_of::<Event>() + size_of::<Call>() <= EVENT_BYTES);
 }

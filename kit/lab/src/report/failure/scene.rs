@@ -9,7 +9,7 @@ use course::{CauseId, CauseKind};
 use explain::{Finding, Kind};
 use std::time::Duration;
 use trace::EventKind;
-use trace::file::{AnnotatedTrace, Header, Trace};
+use trace::file::{Header, Trace};
 use trace::states::Record;
 use viewer::diagnosis::Moment;
 use viewer::{EventLine, FailureFocus, RunEnding, Shards};
@@ -98,7 +98,7 @@ pub fn describe(kept: &KeptRun, findings: &[Finding]) -> Option<Scene> {
     })
 }
 
-fn with_backlog(ending: &RunEnding, trace: &AnnotatedTrace) -> Vec<String> {
+fn with_backlog(ending: &RunEnding, trace: &Trace) -> Vec<String> {
     // Without a view, a commit index is only what the server has been told.
     let has_view = trace.states.iter().any(|record| matches!(record, Record::Step(_)));
     let servers = ending.servers.iter().enumerate();

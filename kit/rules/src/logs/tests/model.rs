@@ -137,12 +137,8 @@ impl World {
     }
 
     fn see(&mut self, what: EventKind) {
-        self.see_with(what, false);
-    }
-
-    fn see_with(&mut self, what: EventKind, denies: bool) {
         self.events += 1;
-        self.broken = self.broken.take().or(self.rules.see_with(&event(self.events, what), denies));
+        self.broken = self.broken.take().or(self.rules.see(&event(self.events, what)));
     }
 
     fn save(&mut self, server: usize, it_sends: bool) {
@@ -177,7 +173,7 @@ impl World {
 
     fn send(&mut self) {
         if let Some(call) = self.dice.take(&mut self.outbox) {
-            self.see(EventKind::Sent { call: call.clone() });
+            self.see(EventKind::Sent { call: call.clone(), contents: None });
             self.network.push(call);
         }
     }
@@ -239,7 +235,14 @@ impl World {
         if !self.servers[by.server].leads() {
             self.saved(by.server);
         }
-        self.see_with(EventKind::Answered { call: call.clone(), arrival, by, fact }, denies);
+        self.see(EventKind::Answered {
+            call: call.clone(),
+            arrival,
+            by,
+            fact,
+            contents: None,
+            denies,
+        });
         self.replies.extend(reply.map(|reply| (call, reply)));
     }
 
@@ -247,7 +250,11 @@ impl World {
         if let Some((call, fact)) = self.dice.take(&mut self.replies)
             && !self.dice.one_in(8)
         {
-            self.see(EventKind::Delivered { call: call.clone(), fact: Some(fact.clone()) });
+            self.see(EventKind::Delivered {
+                call: call.clone(),
+                fact: Some(fact.clone()),
+                contents: None,
+            });
             if let Some(caller) = call.sender().filter(|it| self.is_current(*it)) {
                 self.tell(call.to.unwrap_or(0), caller.server);
             }

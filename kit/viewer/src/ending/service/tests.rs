@@ -3,7 +3,7 @@
 use crate::{Entry, FailureFocus, Picture, RunEnding};
 use std::time::Duration;
 use trace::EventKind;
-use trace::file::AnnotatedTrace;
+use trace::file::Trace;
 
 /// An operation of client 1, while Raft elects a leader and copies an entry.
 const OPERATION: &str = "S0 S1 S2 connected
@@ -17,17 +17,17 @@ const OPERATION: &str = "S0 S1 S2 connected
 
 const EXCHANGE: &str = "client 1 -> S0  Get { key: \"a\" } -> NoKey, as a leader in t1";
 
-fn with_contents(steps: &str) -> AnnotatedTrace {
-    let mut trace = AnnotatedTrace::from(trace_text::trace(steps));
-    for event in &mut trace.trace.events {
+fn with_contents(steps: &str) -> Trace {
+    let mut trace = trace_text::trace(steps);
+    for event in &mut trace.events {
         match &mut event.what {
             EventKind::Called { operation, .. } => {
                 *operation = String::from("get \"a\"");
-                trace.about.insert(event.number, trace::About::Get { key: "a".into() });
+                event.what.set_about(Some(trace::About::Get { key: "a".into() }));
             }
-            EventKind::Answered { call, fact: None, .. } => {
+            EventKind::Answered { call, fact: None, contents, .. } => {
                 trace.requests.insert(call.number, String::from("Get { key: \"a\" }"));
-                trace.replies.insert(event.number, String::from("NoKey"));
+                *contents = Some(String::from("NoKey"));
             }
             _ => {}
         }
@@ -37,7 +37,7 @@ fn with_contents(steps: &str) -> AnnotatedTrace {
 
 /// Returns the texts of the events that a report with little room shows, and how often each
 /// happened.
-fn shown(trace: &AnnotatedTrace, room: usize) -> Vec<(String, usize)> {
+fn shown(trace: &Trace, room: usize) -> Vec<(String, usize)> {
     let ending = RunEnding::of(trace, FailureFocus::Check, Duration::from_secs(99));
     let lines = ending.last(ending.room_for_evidence(room).0).into_iter();
     lines.map(|line| (line.text.clone(), line.repeated.map_or(1, |(_, times)| times))).collect()

@@ -43,7 +43,7 @@ impl Commands {
         operations: &[Operation],
         header: &Header,
     ) {
-        if let EventKind::Sent { call } = &row.event.what
+        if let EventKind::Sent { call, .. } = &row.event.what
             && let Some(Party::Client(client)) = call.from
             && let Some(position) = pending.get(&client)
         {
