@@ -167,13 +167,6 @@ impl Client {
         });
     }
 
-    /// Ends the test unless `held` is true. The evidence is the last write and the last read of
-    /// `key`.
-    #[track_caller]
-    pub fn require(&self, held: bool, key: &str, otherwise: impl FnOnce() -> String) {
-        self.ensure(held, key, || otherwise().into());
-    }
-
     /// Like [`Client::require`], for a failure with an id, which [`harness::failure!`] creates.
     #[track_caller]
     pub fn ensure(&self, held: bool, key: &str, otherwise: impl FnOnce() -> CheckFailure) {

@@ -109,7 +109,7 @@ fn a_failure_describes_each_server_by_its_name() {
         let (_, [first, _]) = three_groups();
         first.set_network_mode(NetworkMode::Unreliable);
         first.shut_down(2);
-        first.fail("something is wrong")
+        first.fail(harness::failure!(NoLeader, "something is wrong"))
     });
     let message = ended.result.map(|(): ()| ()).expect_err("the scenario fails").message;
     let told: Vec<&str> = message.lines().collect();

@@ -1,7 +1,7 @@
 //! A failed check with the id of its cause.
 
-use course::{Cause, CauseId, CauseKind, legacy};
-use rules::{BrokenInvariant, Violation};
+use course::{Cause, CauseId, CauseKind};
+use rules::BrokenInvariant;
 use std::fmt;
 use std::time::Duration;
 
@@ -20,9 +20,6 @@ macro_rules! failure {
 
 /// The reason why a check fails a test. Failures with the same id count as the same failure,
 /// whatever their messages say.
-///
-/// A [`Violation`] or a plain text converts into it. Unless it names a rule, its id is then derived
-/// from the text before the first colon.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CheckFailure(Box<Details>);
 
@@ -48,15 +45,6 @@ impl CheckFailure {
             claim => (claim.to_owned(), format!("{claim}: {text}")),
         };
         CheckFailure::with_cause(Cause::new(CauseKind::Check, id, headline), message)
-    }
-
-    /// The failure of a run that has broken an invariant. The check that finds the violation calls
-    /// [`proved_wrong`](crate::proved_wrong), so that a busy machine does not excuse it.
-    pub(crate) fn of_invariant(broken: BrokenInvariant) -> CheckFailure {
-        let cause = Cause::new(CauseKind::Check, broken.invariant, broken.invariant.claim());
-        let mut failure = CheckFailure::with_cause(cause, broken.to_string());
-        failure.0.names_a_rule = true;
-        failure.with_evidence(broken.evidence).at_index(broken.index)
     }
 
     /// The failure of a solution that lacks something which no `todo!` marks.
@@ -157,17 +145,14 @@ impl CheckFailure {
     }
 }
 
-impl<V: Into<Violation>> From<V> for CheckFailure {
-    fn from(violation: V) -> CheckFailure {
-        let violation: Violation = violation.into();
-        let message = violation.to_string();
-        let cause = match violation.rule {
-            Some(rule) => Cause::new(CauseKind::Check, rule.id(), rule.claim()),
-            None => legacy::cause(message.lines().next().unwrap_or_default()),
-        };
-        let mut failure = CheckFailure::with_cause(cause, message);
-        failure.0.names_a_rule = violation.rule.is_some();
-        failure.with_evidence(violation.evidence).at_index(violation.index)
+/// The check that finds the violation calls [`proved_wrong`](crate::proved_wrong), so that a busy
+/// machine does not excuse it.
+impl From<BrokenInvariant> for CheckFailure {
+    fn from(broken: BrokenInvariant) -> CheckFailure {
+        let cause = Cause::new(CauseKind::Check, broken.invariant, broken.invariant.claim());
+        let mut failure = CheckFailure::with_cause(cause, broken.to_string());
+        failure.0.names_a_rule = true;
+        failure.with_evidence(broken.evidence).at_index(broken.index)
     }
 }
 

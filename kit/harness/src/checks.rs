@@ -13,23 +13,20 @@ pub use commands::{Commands, Redelivery, Suspect};
 pub use progress::Progress;
 
 use crate::proved_wrong;
+use course::CauseId;
 use labrt::{thread, world};
-use rules::Rule;
+use rules::BrokenInvariant;
 use std::panic;
 
 /// Reports that a rule is broken, at this log index if the rule is about one. The test then fails,
 /// even if the machine was too busy.
 pub fn broken(
-    rule: Rule,
+    invariant: CauseId,
     index: impl Into<Option<u64>>,
     what: impl Into<String>,
-) -> rules::Violation {
+) -> BrokenInvariant {
     proved_wrong();
-    rules::Violation {
-        rule: Some(rule),
-        index: index.into(),
-        ..rules::Violation::from(what.into())
-    }
+    BrokenInvariant { index: index.into(), ..BrokenInvariant::new(invariant, what) }
 }
 
 /// A server's report about itself.

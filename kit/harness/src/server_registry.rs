@@ -6,8 +6,9 @@
 //! which its next incarnation starts.
 
 use crate::checks::{Sighting, broken};
+use course::CauseId;
 use course::SortedMap;
-use rules::{Rule, Violation};
+use rules::BrokenInvariant;
 use trace::Incarnation;
 
 /// The servers of one cluster. `S` is a handle to a running server, which is cheap to clone.
@@ -135,7 +136,7 @@ impl<S: Clone> ServerRegistry<S> {
 
     /// Records the answer to a poll. Returns `None` if the incarnation that gave the answer has
     /// ended since.
-    pub fn note(&mut self, poll: &Poll<S>, seen: Sighting) -> Option<Result<(), Violation>> {
+    pub fn note(&mut self, poll: &Poll<S>, seen: Sighting) -> Option<Result<(), BrokenInvariant>> {
         let Poll { server, incarnation, known_term, .. } = *poll;
         let entry = &mut self.servers[server];
         if entry.incarnation != incarnation {
@@ -151,33 +152,38 @@ impl<S: Clone> ServerRegistry<S> {
         if seen.term < known_term {
             let term = seen.term;
             let what = format!("S{server} was in term {known_term} and went back to term {term}");
-            return Some(Err(broken(Rule::MonotonicTerms, None, what)));
+            return Some(Err(broken(CauseId::MonotonicTerms, None, what)));
         }
         Some(if seen.leads { self.note_leader(server, seen.term) } else { Ok(()) })
     }
 
     /// Records that `server` led `term`: it said so, or took a command as leader of that term.
-    pub fn note_leader(&mut self, server: usize, term: u64) -> Result<(), Violation> {
+    pub fn note_leader(&mut self, server: usize, term: u64) -> Result<(), BrokenInvariant> {
         let first = *self.leaders.entry(term).or_insert(server);
         if first == server {
             return Ok(());
         }
         let what = format!("S{first} and S{server} both lead term {term}");
-        Err(broken(Rule::ElectionSafety, None, what))
+        Err(broken(CauseId::ElectionSafety, None, what))
     }
 
     /// Checks, before a server's next incarnation starts, that the server has saved something if
     /// its messages told others a term. `term` is the latest such term, or 0. (Later checks show
     /// whether the server saved everything. A server that saved nothing is reported here, because
     /// the resulting failures are harder to understand.)
-    pub fn check_disk(&self, server: usize, term: u64, bytes: usize) -> Result<(), Violation> {
+    pub fn check_disk(
+        &self,
+        server: usize,
+        term: u64,
+        bytes: usize,
+    ) -> Result<(), BrokenInvariant> {
         if term == 0 || bytes > 0 {
             return Ok(());
         }
         let what = format!(
             "S{server} had sent term {term} to others when it crashed, but had saved nothing"
         );
-        Err(broken(Rule::Persistence, None, what))
+        Err(broken(CauseId::Persistence, None, what))
     }
 
     /// Whether the server is up, and led when it last reported.

@@ -32,7 +32,6 @@ impl fmt::Display for EventStamp {
 
 /// Says which invariant a run has broken, and how.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct BrokenInvariant {
     pub invariant: CauseId,
     /// What happened, with the servers, terms and indexes, and the earlier event that it
@@ -47,6 +46,15 @@ pub struct BrokenInvariant {
 impl BrokenInvariant {
     pub fn new(invariant: CauseId, what: impl Into<String>) -> BrokenInvariant {
         BrokenInvariant { invariant, what: what.into(), evidence: Vec::new(), index: None }
+    }
+
+    /// Appends another possible explanation, unless it is empty.
+    #[must_use]
+    pub fn and(mut self, more: &str) -> BrokenInvariant {
+        if !more.is_empty() {
+            self.what = format!("{}; {more}", self.what);
+        }
+        self
     }
 
     /// Creates a violation that the current event shows, because it contradicts these earlier

@@ -44,7 +44,6 @@ mod liveness;
 mod logs;
 mod missing_facts;
 mod needless;
-mod rule;
 mod saved;
 mod shards;
 mod situations;
@@ -57,7 +56,6 @@ pub use broken::BrokenInvariant;
 pub use groups::Groups;
 pub use liveness::Options;
 pub use needless::NeedlessElections;
-pub use rule::{Rule, Violation};
 pub use shards::ShardRules;
 pub use situations::Situations;
 

@@ -50,7 +50,7 @@ fn clients_that_wait_for_ever_do_not_outlive_the_world() {
         }
         sleep(Duration::from_secs(2));
         cluster.servers().for_each(|server| cluster.shut_down(server));
-        cluster.fail("nobody is served")
+        cluster.fail(harness::failure!(NoLeader, "nobody is served"))
     };
     for (failure, _) in failures(SEEDS, scenario) {
         assert!(failure.message.starts_with("nobody is served\n  S0       down, "), "{failure}");

@@ -12,7 +12,7 @@ use crate::services::{Service, Services};
 use crate::value::Value;
 use harness::checks::{Commands, broken};
 use harness::process::own_processes;
-use harness::{Boot, Rule, Running, RunningServer, ServerGroup, ServerLife, Violation};
+use harness::{Boot, BrokenInvariant, CauseId, Running, RunningServer, ServerGroup, ServerLife};
 use labgob::{DecodeError, Decoder, Encoder};
 use labrt::thread;
 use log::debug;
@@ -82,7 +82,10 @@ impl Applier {
 
     /// Changes the record of what the server has applied, and fails the test if `change` finds a
     /// violation. Returns whether the change counts.
-    fn update(&self, change: impl FnOnce(&mut Commands<Value>) -> Result<(), Violation>) -> bool {
+    fn update(
+        &self,
+        change: impl FnOnce(&mut Commands<Value>) -> Result<(), BrokenInvariant>,
+    ) -> bool {
         let (server, mut commands) = (self.incarnation.server, self.services.commands.lock());
         // Commands that a crashed incarnation still applies must not count for the next one. The
         // course needs no such check, because it does not clear the record on restart.
@@ -115,7 +118,7 @@ impl Applier {
                     )
                 }
             };
-            broken(Rule::OnlyCommands, None, what)
+            broken(CauseId::OnlyStartedCommands, None, what)
         });
         self.update(|commands| {
             let result = value.and_then(|value| {
@@ -152,7 +155,7 @@ impl Applier {
         let server = ServerId(self.incarnation.server);
         self.update(|commands| {
             let values = read_snapshot(named, bytes).map_err(|problem| {
-                broken(Rule::SnapshotsIntact, None, format!("{server} was given {problem}"))
+                broken(CauseId::SnapshotsIntact, None, format!("{server} was given {problem}"))
             })?;
             debug!(target: "applier", "took a snapshot as of index {}", values.len());
             commands.ingest(server.0, &values)

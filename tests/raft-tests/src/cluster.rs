@@ -4,7 +4,7 @@ use crate::services::{Service, Services};
 use crate::{applier, host};
 use harness::checks::leave;
 use harness::process::Host;
-use harness::{CheckFailure, Figures, NetworkMode, ServerGroup, Testbed, Violation, Work};
+use harness::{BrokenInvariant, CheckFailure, Figures, NetworkMode, ServerGroup, Testbed, Work};
 use labrpc::Network;
 use labrt::time::Duration;
 use raft::ServerId;
@@ -124,14 +124,6 @@ impl Cluster {
         self.fail(failure.with_details(&self.group.standstill(since)))
     }
 
-    /// Ends the test unless `held` is true.
-    #[track_caller]
-    pub fn require(&self, held: bool, otherwise: impl FnOnce() -> String) {
-        if !held {
-            self.fail(otherwise());
-        }
-    }
-
     /// Like [`Cluster::require`], for a failure with an id, which [`harness::failure!`] creates.
     #[track_caller]
     pub fn ensure(&self, held: bool, otherwise: impl FnOnce() -> CheckFailure) {
@@ -151,7 +143,7 @@ impl Cluster {
         figures
     }
 
-    fn check_applied(&self) -> Result<(), Violation> {
+    fn check_applied(&self) -> Result<(), BrokenInvariant> {
         let (commands, group) = (self.services.commands.lock(), &self.group);
         let live = group.servers().filter(|server| group.is_up(*server));
         commands.check_all_present(live).map_err(|violation| {

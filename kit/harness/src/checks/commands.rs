@@ -7,7 +7,8 @@
 //! started) are a prefix of this log, and only the length of that prefix is kept.
 
 use super::broken;
-use rules::{Rule, Violation};
+use course::CauseId;
+use rules::BrokenInvariant;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 
@@ -74,7 +75,7 @@ impl<V: Clone + Ord + Display> Commands<V> {
         index: u64,
         term: u64,
         value: V,
-    ) -> Result<(), Violation> {
+    ) -> Result<(), BrokenInvariant> {
         let Some(earlier) = self.placed.insert((index, term), value.clone()) else {
             return Ok(());
         };
@@ -82,7 +83,7 @@ impl<V: Clone + Ord + Display> Commands<V> {
             "S{server}, leader of term {term}, returned index {index} for two commands: \
              {earlier} and {value}"
         );
-        Err(broken(Rule::LeaderAppendOnly, index, what))
+        Err(broken(CauseId::LeaderAppendOnly, index, what))
     }
 
     /// Records that a server put `value` at `index`, but has crashed since. It may have saved the
@@ -121,7 +122,7 @@ impl<V: Clone + Ord + Display> Commands<V> {
     }
 
     /// Checks and records that `server` applied `value` at `index`.
-    pub fn apply(&mut self, server: usize, index: u64, value: V) -> Result<(), Violation> {
+    pub fn apply(&mut self, server: usize, index: u64, value: V) -> Result<(), BrokenInvariant> {
         self.check_asked(server, index, &value)?;
         self.check_value(server, index, &value)?;
         self.check_order(server, index)?;
@@ -134,7 +135,7 @@ impl<V: Clone + Ord + Display> Commands<V> {
 
     /// Checks and records that `server` replaced its state with a snapshot of the commands from
     /// index 1 on.
-    pub fn ingest(&mut self, server: usize, values: &[V]) -> Result<(), Violation> {
+    pub fn ingest(&mut self, server: usize, values: &[V]) -> Result<(), BrokenInvariant> {
         let index = values.len() as u64;
         if index > self.highest() {
             let what = format!(
@@ -142,7 +143,7 @@ impl<V: Clone + Ord + Display> Commands<V> {
                  applied more than {}",
                 self.highest()
             );
-            return Err(broken(Rule::SnapshotsIntact, index, what));
+            return Err(broken(CauseId::SnapshotsIntact, index, what));
         }
         for (index, value) in (1..).zip(values) {
             self.check_value(server, index, value)?;
@@ -154,7 +155,7 @@ impl<V: Clone + Ord + Display> Commands<V> {
     /// Checks a command that a leader put at an index after a different command had been applied
     /// there. `latest` is at least as high as the term in which the applied command was committed.
     /// A leader in term `latest` or later has that command, and must append after it.
-    pub fn check_appended(&self, suspect: Suspect, latest: u64) -> Result<(), Violation> {
+    pub fn check_appended(&self, suspect: Suspect, latest: u64) -> Result<(), BrokenInvariant> {
         let Suspect { server, term, index } = suspect;
         let Some(lost) = self.at(index).filter(|_| term >= latest) else { return Ok(()) };
         let what = format!(
@@ -162,12 +163,15 @@ impl<V: Clone + Ord + Display> Commands<V> {
              had applied {} before",
             lost.first_by, lost.value
         );
-        Err(broken(Rule::NothingVanishes, index, what))
+        Err(broken(CauseId::NothingVanishes, index, what))
     }
 
     /// Checks at the end of a test that one of the `live` servers still has every applied command.
     /// The commands themselves were compared as they arrived.
-    pub fn check_all_present(&self, live: impl Iterator<Item = usize>) -> Result<(), Violation> {
+    pub fn check_all_present(
+        &self,
+        live: impl Iterator<Item = usize>,
+    ) -> Result<(), BrokenInvariant> {
         let reached = live.map(|server| self.reached[server]).max().unwrap_or(0);
         let Some(lost) = self.at(reached + 1) else { return Ok(()) };
         let what = format!(
@@ -177,17 +181,17 @@ impl<V: Clone + Ord + Display> Commands<V> {
             lost.value,
             reached + 1
         );
-        Err(broken(Rule::NothingVanishes, reached + 1, what))
+        Err(broken(CauseId::NothingVanishes, reached + 1, what))
     }
 
     /// Checks at the end of a test that a leader had put each applied command at its index. During
     /// a test, a command may be applied before its `start` has returned.
-    pub fn check_all_placed(&self) -> Result<(), Violation> {
+    pub fn check_all_placed(&self) -> Result<(), BrokenInvariant> {
         self.check_placed(self)
     }
 
     /// Checks the commands that `log` has applied against the places in `self`.
-    pub(crate) fn check_placed(&self, log: &Commands<V>) -> Result<(), Violation> {
+    pub(crate) fn check_placed(&self, log: &Commands<V>) -> Result<(), BrokenInvariant> {
         let is_strange = |(index, applied): &(u64, &Applied<V>)| {
             let mut placed = self.placed.range((*index, 0)..=(*index, u64::MAX));
             !placed.any(|(_, placed)| *placed == applied.value)
@@ -198,7 +202,7 @@ impl<V: Clone + Ord + Display> Commands<V> {
         let what = format!(
             "{value} was applied at index {index}, but no `start` returned that index for it"
         );
-        Err(broken(Rule::OnlyCommands, index, what))
+        Err(broken(CauseId::OnlyStartedCommands, index, what))
     }
 
     fn at(&self, index: u64) -> Option<&Applied<V>> {
@@ -210,16 +214,16 @@ impl<V: Clone + Ord + Display> Commands<V> {
         server: usize,
         index: u64,
         value: &V,
-    ) -> Result<(), Violation> {
+    ) -> Result<(), BrokenInvariant> {
         if self.is_asked(value) {
             return Ok(());
         }
         let what =
             format!("S{server} applied {value} at index {index}, a command that no test started");
-        Err(broken(Rule::OnlyCommands, index, what))
+        Err(broken(CauseId::OnlyStartedCommands, index, what))
     }
 
-    fn check_value(&self, server: usize, index: u64, value: &V) -> Result<(), Violation> {
+    fn check_value(&self, server: usize, index: u64, value: &V) -> Result<(), BrokenInvariant> {
         let Some(earlier) = self.at(index).filter(|earlier| earlier.value != *value) else {
             return Ok(());
         };
@@ -227,10 +231,10 @@ impl<V: Clone + Ord + Display> Commands<V> {
             "S{} applied {} at index {index}, but S{server} applied {value} there",
             earlier.first_by, earlier.value
         );
-        Err(broken(Rule::StateMachineSafety, index, what))
+        Err(broken(CauseId::StateMachineSafety, index, what))
     }
 
-    fn check_order(&self, server: usize, index: u64) -> Result<(), Violation> {
+    fn check_order(&self, server: usize, index: u64) -> Result<(), BrokenInvariant> {
         let reached = self.reached[server];
         let in_order = match self.redelivery {
             Redelivery::Allowed => (1..=reached + 1).contains(&index),
@@ -244,7 +248,7 @@ impl<V: Clone + Ord + Display> Commands<V> {
         if self.applied.is_empty() && is_first_command && index > 1 {
             what += "; the first command must get index 1, even if a no-op precedes it";
         }
-        Err(broken(Rule::AppliedOrder, index, what))
+        Err(broken(CauseId::AppliedOrder, index, what))
     }
 }
 

@@ -19,7 +19,12 @@ fn restart(registry: &mut Registry, term: u64) {
 }
 
 /// Asks the server, which answers at once.
-fn ask(registry: &mut Registry, server: usize, term: u64, leads: bool) -> Result<(), Violation> {
+fn ask(
+    registry: &mut Registry,
+    server: usize,
+    term: u64,
+    leads: bool,
+) -> Result<(), BrokenInvariant> {
     let poll = registry.poll(server).unwrap();
     registry.note(&poll, Sighting { term, leads }).unwrap()
 }
@@ -43,7 +48,7 @@ fn an_answer_is_checked_and_remembered() {
     assert_eq!(ask(&mut registry, 0, 9, false), Ok(()));
     assert_eq!(ask(&mut registry, 1, 3, false), Ok(()));
     let violation = ask(&mut registry, 1, 3, true).unwrap_err();
-    assert_eq!(violation.rule, Some(Rule::ElectionSafety));
+    assert_eq!(violation.invariant, CauseId::ElectionSafety);
     assert_eq!(violation.what, "S0 and S1 both lead term 3");
     assert!(registry.end_incarnation(0).is_some());
     assert_eq!(registry.role_and_term(0), "down, term 9");
@@ -75,7 +80,7 @@ fn whoever_told_a_term_has_saved_it() {
     assert_eq!(registry.check_disk(0, 0, 0), Ok(()), "it has told nothing");
     assert_eq!(registry.check_disk(0, 2, 12), Ok(()));
     let violation = registry.check_disk(0, 2, 0).unwrap_err();
-    assert_eq!(violation.rule, Some(Rule::Persistence));
+    assert_eq!(violation.invariant, CauseId::Persistence);
     assert!(violation.what.contains("S0 had sent term 2 to others"), "{violation}");
 }
 
@@ -86,7 +91,7 @@ fn only_a_term_that_was_promised_must_survive_a_crash() {
     let mut registry = registry();
     ask(&mut registry, 0, 7, false).unwrap();
     let violation = ask(&mut registry, 0, 6, false).unwrap_err();
-    assert_eq!(violation.rule, Some(Rule::MonotonicTerms), "it has not crashed");
+    assert_eq!(violation.invariant, CauseId::MonotonicTerms, "it has not crashed");
     restart(&mut registry, 0);
     assert_eq!(ask(&mut registry, 0, 6, false), Ok(()));
     restart(&mut registry, 7);

@@ -2,7 +2,7 @@
 
 use super::group::GroupState;
 use super::{ServerGroup, Testbed};
-use crate::{CheckFailure, Violation};
+use crate::{BrokenInvariant, CheckFailure};
 use course::SortedMap;
 use labrt::channel::unbounded;
 use labrt::time::{Duration, Instant};
@@ -40,8 +40,10 @@ impl Testbed {
 
     /// Like [`Testbed::check`], for a text that calls the servers of a group `S0`, `S1` and so on.
     #[track_caller]
-    pub(super) fn check_in(&self, group: &GroupState, result: Result<(), Violation>) {
-        self.check(result.map_err(|it| Violation { what: group.group.with_names(&it.what), ..it }));
+    pub(super) fn check_in(&self, group: &GroupState, result: Result<(), BrokenInvariant>) {
+        self.check(
+            result.map_err(|it| BrokenInvariant { what: group.group.with_names(&it.what), ..it }),
+        );
     }
 
     /// Adds the likely cause to a failed check, if the rules know one.

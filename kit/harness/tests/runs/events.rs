@@ -3,7 +3,7 @@
 use super::{Directory, FIGURES, seeds_of, simulate, simulate_as};
 use course::{Reached, Run, RunVerdict, Situation, TestRequest};
 use harness::checks::broken;
-use harness::{Events, Figures, Rule};
+use harness::{CauseId, Events, Figures};
 use labrt::world;
 use std::sync::Arc;
 use trace::{Call, EventKind, Fact, Incarnation, Party, ShardFact, ShardRecorder};
@@ -117,10 +117,10 @@ fn a_broken_rule_fails_the_test_and_the_events_are_beside_the_log() {
 fn fails_in_two_ways() -> Figures {
     let events = begin();
     match world::seed().is_multiple_of(2) {
-        true => events.fail("no leader within 5 s: nobody stood", String::new()),
+        true => events.fail(harness::failure!(NoLeader, "nobody stood"), String::new()),
         false => {
             let what = "S0 and S1 both lead term 3";
-            events.fail(broken(Rule::ElectionSafety, None, what), String::new());
+            events.fail(broken(CauseId::ElectionSafety, None, what), String::new());
         }
     }
     FIGURES
@@ -199,7 +199,7 @@ fn adopt(recorder: &ShardRecorder, owner: u64) {
 fn adopts_different_configurations() -> Figures {
     // A pointer has no caller, so the place of the failure is in the kit, as in a graded test.
     let fail: fn(String) = world::fail;
-    let broken = move |violation: harness::Violation| fail(violation.to_string());
+    let broken = move |violation: harness::BrokenInvariant| fail(violation.to_string());
     let group = |name: &str| trace::file::Group { name: name.to_owned(), servers: 1 };
     let events = Events::begin_groups(2, vec![group("100"), group("101")], broken);
     let applier = labrt::sync::Mutex::new(());

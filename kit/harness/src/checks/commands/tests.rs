@@ -51,46 +51,46 @@ fn each_violation_is_told_with_its_property() {
     for (result, rule, text) in [
         (
             log(Allowed).apply(2, 1, 8),
-            Rule::OnlyCommands,
+            CauseId::OnlyStartedCommands,
             "S2 applied 8 at index 1, a command that no test started",
         ),
         (
             log(Allowed).apply(1, 2, 999),
-            Rule::StateMachineSafety,
+            CauseId::StateMachineSafety,
             "S0 applied 102 at index 2, but S1 applied 999 there",
         ),
-        (restarted().apply(0, 1, 999), Rule::StateMachineSafety, "S0 applied 101 at index 1, "),
-        (log(Refused).ingest(2, &[101, 999]), Rule::StateMachineSafety, "S0 applied 102 "),
-        (log(Allowed).apply(1, 3, 103), Rule::AppliedOrder, gap),
-        (log(Refused).apply(1, 3, 103), Rule::AppliedOrder, gap),
-        (log(Refused).apply(0, 2, 102), Rule::AppliedOrder, "S0 applied index 2 after index 3"),
-        (log(Allowed).apply(2, 0, 1), Rule::AppliedOrder, "S2 applied index 0 after index 0"),
-        (restarted().apply(0, 4, 104), Rule::AppliedOrder, "S0 applied index 4 after index 0"),
+        (restarted().apply(0, 1, 999), CauseId::StateMachineSafety, "S0 applied 101 at index 1, "),
+        (log(Refused).ingest(2, &[101, 999]), CauseId::StateMachineSafety, "S0 applied 102 "),
+        (log(Allowed).apply(1, 3, 103), CauseId::AppliedOrder, gap),
+        (log(Refused).apply(1, 3, 103), CauseId::AppliedOrder, gap),
+        (log(Refused).apply(0, 2, 102), CauseId::AppliedOrder, "S0 applied index 2 after index 3"),
+        (log(Allowed).apply(2, 0, 1), CauseId::AppliedOrder, "S2 applied index 0 after index 0"),
+        (restarted().apply(0, 4, 104), CauseId::AppliedOrder, "S0 applied index 4 after index 0"),
         (
             log(Refused).ingest(2, &[101, 102, 103, 104]),
-            Rule::SnapshotsIntact,
+            CauseId::SnapshotsIntact,
             "S2 was given a snapshot up to index 4, but no server has applied more than 3",
         ),
         (
             log(Allowed).check_appended(SUSPECT, 7),
-            Rule::NothingVanishes,
+            CauseId::NothingVanishes,
             "S1, leader of term 7, put a new command at index 2, ",
         ),
         (
             restarted().check_all_present(0..3),
-            Rule::NothingVanishes,
+            CauseId::NothingVanishes,
             "S0 had applied 102 at index 2, ",
         ),
     ] {
         let violation = result.unwrap_err();
         assert!(violation.what.starts_with(text), "{violation}");
-        assert_eq!(violation.rule, Some(rule), "{violation}");
+        assert_eq!(violation.invariant, rule, "{violation}");
     }
 }
 
 /// Checks where these commands were applied. 7 and 8 come from two leaders, and 9 from one that has
 /// crashed since.
-fn check_placed(applied: &[u32]) -> Result<(), Violation> {
+fn check_placed(applied: &[u32]) -> Result<(), BrokenInvariant> {
     let mut log = Log::new(1, Refused);
     log.place(0, 1, 1, 7).unwrap();
     log.place(0, 2, 1, 7).unwrap(); // A retry.
@@ -122,7 +122,7 @@ fn a_leader_that_puts_two_commands_in_one_place_is_told() {
     log.place(0, 1, 4, 7).unwrap();
     log.place(1, 1, 5, 8).unwrap();
     let violation = log.place(0, 1, 4, 8).unwrap_err();
-    assert_eq!(violation.rule, Some(Rule::LeaderAppendOnly));
+    assert_eq!(violation.invariant, CauseId::LeaderAppendOnly);
     assert_eq!(violation.what, "S0, leader of term 4, returned index 1 for two commands: 7 and 8");
 }
 
