@@ -6,7 +6,6 @@ use std::collections::BTreeSet;
 
 /// Turns steps into the work of clients. Every write has its own value, so the history shows which
 /// write each read has seen.
-#[doc(hidden)]
 #[derive(Default)]
 pub struct KeySteps {
     used_keys: BTreeSet<u32>,

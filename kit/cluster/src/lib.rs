@@ -68,7 +68,6 @@ mod history;
 mod key_steps;
 mod late_copies;
 mod links;
-#[doc(hidden)]
 pub mod recorder;
 mod service;
 mod shrinking;
@@ -80,7 +79,6 @@ pub use client_threads::{ClientThreads, Waiting};
 pub use cluster::{Cluster, Done};
 pub use group::{Group, RAFT_STATE_SLACK};
 pub use harness::{NetworkMode, Service};
-#[doc(hidden)]
 pub use key_steps::KeySteps;
 pub use late_copies::{LateCopies, repeat_each_write};
 pub use links::{ClientLinks, MakeEnd};

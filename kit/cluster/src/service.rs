@@ -63,7 +63,6 @@ impl Start<'_> {
     }
 
     /// Returns the stream of events, and this server as the events name it.
-    #[doc(hidden)]
     pub fn events(&self) -> (Stream, Incarnation) {
         (self.stream.clone(), self.incarnation)
     }

@@ -97,7 +97,6 @@ pub struct FailedAt {
 }
 
 /// The lines of a test's log that concern its failure.
-#[doc(hidden)]
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct ToldStory {
     pub heading: String,
@@ -107,7 +106,6 @@ pub struct ToldStory {
     pub servers: Vec<String>,
 }
 
-#[doc(hidden)]
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct ToldRow {
     pub seconds: f64,

@@ -1,8 +1,7 @@
 //! How a test's process reports a run to the process that started it, as JSON.
 
-use crate::{CauseKind, FailedAt, Run, legacy};
+use crate::{FailedAt, Run, legacy};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
-use std::ops::Not;
 
 /// The exit code of a test process that cannot write its outcome, which is not the solution's fault
 /// (`EX_IOERR` of sysexits.h). Its last output says what it could not write, and why.
@@ -30,32 +29,9 @@ struct Reported<R, F> {
     failed_at: Option<F>,
 }
 
-/// `failed_at` as it is written. Other programs may read `how` and `broken`, which repeat the kind
-/// of the cause.
-#[derive(Serialize)]
-struct WrittenFailedAt<'f> {
-    how: &'static str,
-    #[serde(skip_serializing_if = "Not::not")]
-    broken: bool,
-    #[serde(flatten)]
-    context: &'f FailedAt,
-}
-
-impl WrittenFailedAt<'_> {
-    fn new(kind: CauseKind, context: &FailedAt) -> WrittenFailedAt<'_> {
-        let how = match kind {
-            CauseKind::Check | CauseKind::BrokenRule | CauseKind::Aborted => "check",
-            CauseKind::Panic | CauseKind::OpenTask => "panic",
-            CauseKind::Hang => "hang",
-        };
-        WrittenFailedAt { how, broken: kind == CauseKind::BrokenRule, context }
-    }
-}
-
 pub fn serialize<S: Serializer>(run: &Run, to: S) -> Result<S::Ok, S::Error> {
     let report = Some(run.report.clone());
-    let failed_at =
-        run.failed_at.as_ref().map(|it| WrittenFailedAt::new(run.failure_cause().kind, it));
+    let failed_at = run.failed_at.as_ref();
     Reported { version: VERSION, run, report, failed_at }.serialize(to)
 }
 
@@ -77,26 +53,4 @@ pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Run, D::Error> 
         failed_at: failed_at.map(legacy::with_waiting_threads),
         ..run
     })
-}
-
-#[test]
-fn failed_at_repeats_the_kind_of_the_cause() {
-    for (kind, how, broken) in [
-        (CauseKind::Check, "check", None),
-        (CauseKind::BrokenRule, "check", Some(true)),
-        (CauseKind::Panic, "panic", None),
-        (CauseKind::OpenTask, "panic", None),
-        (CauseKind::Hang, "hang", None),
-    ] {
-        let run = Run {
-            verdict: crate::RunVerdict::Fail,
-            cause: Some(crate::Cause { kind, ..Default::default() }),
-            failed_at: Some(FailedAt::default()),
-            ..Run::default()
-        };
-        let written = serialize(&run, serde_json::value::Serializer).expect("a run is JSON");
-        assert_eq!(written["failed_at"]["how"], how);
-        assert_eq!(written["failed_at"]["broken"].as_bool(), broken);
-        assert_eq!(deserialize(written).expect("it was just written"), run);
-    }
 }

@@ -91,7 +91,6 @@ impl CheckFailure {
 
     /// Says that a wait has timed out at this limit. Much shorter delays of a busy machine then
     /// do not excuse the failure.
-    #[doc(hidden)]
     #[must_use]
     pub fn after_waiting(mut self, limit: Duration) -> CheckFailure {
         self.0.missed_limit = Some(limit);
@@ -99,7 +98,6 @@ impl CheckFailure {
     }
 
     /// Adds data for the report's clues.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_value(mut self, named: Option<(&str, String)>) -> CheckFailure {
         self.0.cause.values.extend(named.map(|(name, value)| (name.to_owned(), value)));

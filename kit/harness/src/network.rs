@@ -20,7 +20,6 @@ pub fn random_text(length: usize) -> String {
 
 impl NetworkMode {
     /// Logs the step in which a cluster starts on this network.
-    #[doc(hidden)]
     pub fn log_step(self, text: std::fmt::Arguments<'_>) {
         match self {
             NetworkMode::Reliable => crate::step!("{text}"),

@@ -56,7 +56,6 @@ pub(crate) struct RunContext {
 }
 
 /// Changes the record of how far a hunt has played its scenario. `change` must not take a lock.
-#[doc(hidden)]
 pub fn record_playback(change: impl FnOnce(&mut Playback)) {
     let context = RunContext::current();
     change(context.playback.lock().get_or_insert_default());

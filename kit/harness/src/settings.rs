@@ -50,13 +50,11 @@ pub(crate) fn current() -> Option<&'static TestSettings> {
 }
 
 /// The part of the test that this process runs, if the course lists the test.
-#[doc(hidden)]
 pub fn running_part() -> Option<&'static Part> {
     current()?.part
 }
 
 /// The file with the scenario that a hunt must play, if it was given one.
-#[doc(hidden)]
 pub fn scenario_file() -> Option<&'static Path> {
     current()?.request.scenario.as_deref()
 }
@@ -70,7 +68,6 @@ pub(crate) fn plays_on() -> bool {
 pub(crate) const ALONE: &str = "ALONE";
 
 /// Whether a generated scenario may start a group of one server.
-#[doc(hidden)]
 pub fn allows_lone_server() -> bool {
     current().is_none_or(|it| it.request.simulation.get(ALONE).is_none())
 }

@@ -23,7 +23,6 @@ pub(crate) fn part_named(name: &str) -> Part {
 }
 
 /// Whether a part of this edition is the one with this key.
-#[doc(hidden)]
 pub fn is_part(part: Part, key: &PartKey) -> bool {
     course::edition().course.part(key).is_some_and(|row| row.name == part.name)
 }

@@ -31,9 +31,7 @@ pub use argument::{
 };
 pub use edition::Edition;
 pub use file::comments::comments;
-#[doc(hidden)]
 pub use file::lines::decode;
-#[doc(hidden)]
 pub use file::pasted::with_servers;
 pub use file::{FILE_NAME, LineError};
 pub use part::{Feature, Part};

@@ -134,7 +134,6 @@ impl<W: Write> Writer<W> {
     }
 
     /// Like [`begin`](Writer::begin), for a file with [`Trace::thinned`] ranges.
-    #[doc(hidden)]
     pub fn begin_thinned(
         mut out: W,
         header: Header,
@@ -193,7 +192,6 @@ pub fn read_standard_input() -> io::Result<Trace> {
 }
 
 /// Like [`read`], but parses only the lines that are wanted, and reads no states.
-#[doc(hidden)]
 #[inline]
 pub fn read_chosen(path: &Path, is_wanted: &mut dyn FnMut(&[u8]) -> bool) -> io::Result<Trace> {
     read_lines(BufReader::new(File::open(path)?), is_wanted)

@@ -17,7 +17,6 @@ thread_local! {
 
 /// Sets the function that learns of each report to a default recorder, with the line that made it.
 /// Only the first call in a process has an effect.
-#[doc(hidden)]
 pub fn on_lost_shard_report(handler: fn(&Location<'_>)) {
     ON_LOST_REPORT.get_or_init(|| handler);
 }
@@ -51,7 +50,6 @@ impl ShardRecorder {
     }
 
     /// The line that made the report which the calling watcher is looking at.
-    #[doc(hidden)]
     #[must_use]
     pub fn reported_at() -> Option<&'static Location<'static>> {
         REPORTED_AT.get()

@@ -60,7 +60,6 @@ impl Scenario {
 
     /// Like [`Scenario::play`], with one more round that does not end with a restart. A restart
     /// would rescue a server that the round's other faults have left stuck.
-    #[doc(hidden)]
     pub fn play_and_end_without_restart(self) -> ScenarioResult {
         let last = Scenario { restarts: false, ..self };
         self.play_rounds([self; ROUNDS].into_iter().chain([last]))

@@ -51,7 +51,6 @@ pub fn agree_all(cluster: &Cluster) {
 /// A correct leader may still be waiting for a call to a server that was down, so the agreement
 /// gets that much more time.
 #[track_caller]
-#[doc(hidden)]
 pub fn agree_after_crashes(cluster: &Cluster) {
     step!("the planned crashes are cancelled");
     cluster.servers().for_each(|server| cluster.server_group().life(server.0).cancel_crashes());

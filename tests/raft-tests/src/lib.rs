@@ -34,7 +34,6 @@ mod hunt;
 mod leaders;
 mod members;
 mod node;
-#[doc(hidden)]
 pub mod promises;
 mod protocol_counts;
 mod services;

@@ -52,7 +52,6 @@ type ConfigWork = Box<dyn FnOnce(&mut Client) + Send>;
 /// The course does not say what a Join of a present group does, or a Leave or Move that names an
 /// absent one. So such a step has no effect. Neither has a step that might turn out so, because
 /// another client is still working on the same group.
-#[doc(hidden)]
 #[derive(Default)]
 pub struct ConfigSteps {
     groups: BTreeMap<u32, GroupState>,

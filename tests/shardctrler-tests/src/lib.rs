@@ -39,7 +39,6 @@ mod hunt;
 
 pub use cluster::{ClientLinks, NetworkMode};
 pub use controllers::{Client, Controllers, Group, group};
-#[doc(hidden)]
 pub use hunt::ConfigSteps;
 pub use hunt::hunt;
 pub use shardctrler::{Config, Gid, SHARDS};

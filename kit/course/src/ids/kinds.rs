@@ -4,28 +4,24 @@ use super::{CauseGroup, CauseId};
 
 impl CauseId {
     /// Whether this rule is checked on messages and facts, so that it can fail before any harm.
-    #[doc(hidden)]
     pub fn is_rule_on_messages(self) -> bool {
         matches!(self.group(), CauseGroup::Messages | CauseGroup::ShardFacts)
     }
 
     /// Whether this check compares random timeouts. A correct solution may fail it in one seed of a
     /// thousand.
-    #[doc(hidden)]
     pub fn is_statistical(self) -> bool {
         use CauseId::*;
         matches!(self, TimerNotResetByVote | TimerResetByRefusal | TimerResetByOldLeader)
     }
 
     /// Whether this is a property of a service above Raft.
-    #[doc(hidden)]
     pub fn is_of_service(self) -> bool {
         use CauseGroup::*;
         matches!(self.group(), ShardFacts | Clerks | Submits | Shards | Versions)
     }
 
     /// Whether a call of the test has not returned in time.
-    #[doc(hidden)]
     pub fn is_of_open_call(self) -> bool {
         use CauseId::*;
         [

@@ -44,7 +44,6 @@ macro_rules! causes {
             CauseId { $($($variant $id $($claim)?;)*)* }
         }
 
-        #[doc(hidden)]
         #[derive(Debug, Clone, Copy, PartialEq, Eq)]
         #[non_exhaustive]
         pub enum CauseGroup {
@@ -52,7 +51,6 @@ macro_rules! causes {
         }
 
         impl CauseId {
-            #[doc(hidden)]
             pub fn group(self) -> CauseGroup {
                 match self {
                     $($(CauseId::$variant)|* => CauseGroup::$group,)*
@@ -61,7 +59,6 @@ macro_rules! causes {
 
             /// The place in the Raft paper (extended version), or the lab, that states this
             /// invariant. It is `""` for all other causes.
-            #[doc(hidden)]
             pub fn source(self) -> &'static str {
                 [$($(concat!($($($source)?)?),)*)*][self as usize]
             }

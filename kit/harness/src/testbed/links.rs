@@ -109,7 +109,6 @@ impl ServerGroup {
     }
 
     /// Describes a step for the picture. `is_cut` returns `None` for a link that does not change.
-    #[doc(hidden)]
     pub fn about_links(
         &self,
         is_partition: bool,

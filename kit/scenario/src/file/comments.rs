@@ -7,7 +7,6 @@ const SIGNS: [char; 2] = ['#', '＃'];
 /// Returns the comments above the first step, and then those of each step. A comment on its own
 /// line belongs to the next step, unless it is indented. The comments of a pasted report are about
 /// another run.
-#[doc(hidden)]
 pub fn comments(bytes: &[u8]) -> Vec<String> {
     let text = lines::decode(bytes).replace("\r\n", "\n");
     let (content, _) = lines::split(&text);

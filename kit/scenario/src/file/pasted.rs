@@ -34,7 +34,6 @@ pub(super) fn version(lines: &[Line], heading: usize) -> u32 {
 }
 
 /// Puts servers in the place of a step's letters. `cast` is a text such as `A is S2, B is S0`.
-#[doc(hidden)]
 #[must_use]
 pub fn with_servers(step: &str, cast: &str) -> String {
     replaced(step, &pairs(cast))
