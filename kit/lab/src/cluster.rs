@@ -29,7 +29,10 @@ pub fn cluster(course: &Course, arguments: &[OsString]) -> Result<Exit, CommandE
     if !arguments.iter().any(is_question) {
         check_tasks(course, service)?;
     }
-    let mut cluster = Program::build("raftlab", "raftlab-cluster")?;
+    // The features are the crates of the service, which for `kvraft1` include `kvsrv1`.
+    let features = if service.student_crate() == "kvraft1" { "kvraft1,kvsrv1" } else { "kvraft" };
+    let selection = ["--package", "raftlab", "--no-default-features", "--features", features];
+    let mut cluster = Program::build_selected(&selection, "raftlab-cluster")?;
     // The user's options come last, and replace these.
     let data = edition().lasting_folder("cluster-data");
     labos::files::rescue_folder(&edition().results_in(Path::new("target")).join("cluster"), &data)?;

@@ -1,7 +1,6 @@
 //! The file that describes a cluster. All servers and clients read the same file.
 
 use crate::service::{self, Service};
-use crate::tls::{TlsFiles, load_encryption};
 use labrpc::tcp::Identity;
 use serde::Deserialize;
 use std::collections::BTreeSet;
@@ -46,6 +45,18 @@ pub struct ServerEntry {
     pub address: String,
     /// The address on which the server listens, if it is a different one, such as `0.0.0.0:7001`.
     pub listen: Option<String>,
+}
+
+/// The files for TLS, in PEM format. Paths are relative to the cluster's file.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct TlsFiles {
+    /// The program's own certificate. A server's certificate contains its host name or address.
+    pub certificate: PathBuf,
+    /// The private key of the certificate.
+    pub key: PathBuf,
+    /// The certificate of the authority that signs all other certificates of the cluster.
+    pub authority: PathBuf,
 }
 
 /// The maximum length of a cluster's name, in bytes. Every first message and every disk contain the
@@ -166,7 +177,13 @@ impl Config {
         let identity = Identity::new(cluster, name).with_settings(self.shared_settings());
         match &self.tls {
             None => Ok(identity),
-            Some(files) => Ok(identity.encrypted(load_encryption(files)?)),
+            #[cfg(feature = "tls")]
+            Some(files) => Ok(identity.encrypted(crate::tls::load_encryption(files)?)),
+            #[cfg(not(feature = "tls"))]
+            Some(_) => Err(String::from(
+                "the programs of `make cluster` lack TLS: remove [tls], or build them with \
+                 `cargo build --release --package raftlab`",
+            )),
         }
     }
 

@@ -34,14 +34,14 @@ pub mod request;
 mod server;
 pub mod service;
 pub mod status_screen;
+#[cfg(feature = "tls")]
 mod tls;
 
 pub use admin::{Status, Statuses};
 pub use clerk::Clerk;
 pub use client::ClusterClient;
-pub use config::{Config, ServerEntry};
+pub use config::{Config, ServerEntry, TlsFiles};
 pub use server::run;
-pub use tls::TlsFiles;
 
 /// Returns the reason why a history is not known to be linearizable.
 fn linearizability_problem(verdict: &linear::Verdict) -> Option<String> {

@@ -1,6 +1,7 @@
 //! Encrypted connections (TLS 1.3). Each side must have a certificate of the cluster's own
 //! authority.
 
+use crate::config::TlsFiles;
 use labrpc::tcp::{Encrypted, Encryption};
 use labrt::sync::Mutex;
 use rustls::ServerConnection;
@@ -10,24 +11,11 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
 use rustls::server::WebPkiClientVerifier;
 use rustls::version::TLS13;
 use rustls::{ClientConfig, ClientConnection, Connection, RootCertStore, ServerConfig};
-use serde::Deserialize;
 use std::collections::VecDeque;
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpStream};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
-
-/// The files for TLS, in PEM format. Paths are relative to the cluster's file.
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct TlsFiles {
-    /// The program's own certificate. A server's certificate contains its host name or address.
-    pub certificate: PathBuf,
-    /// The private key of the certificate.
-    pub key: PathBuf,
-    /// The certificate of the authority that signs all other certificates of the cluster.
-    pub authority: PathBuf,
-}
 
 /// The settings for both sides of a connection.
 struct MutualTls {
