@@ -11,8 +11,8 @@ const ONLY: [(&str, &[&str]); 11] = [
     ("linear", &[]),
     ("course", &["labos"]),
     ("scenario", &[]),
-    ("rules", &["course", "trace-text", "trace"]),
-    ("step-rules", &["course", "trace-text", "trace"]),
+    ("invariants", &["course", "trace-text", "trace"]),
+    ("transitions", &["course", "trace-text", "trace"]),
     ("labdisk", &["labos", "labrt", "trace"]),
     ("labrpc", &["labgob", "labrt", "trace"]),
 ];
@@ -65,7 +65,7 @@ fn reaches(packages: &Packages, from: &str, to: &str) -> bool {
 fn each_forbidden_dependency_is_found() {
     for (name, on) in [
         ("labrt", "labgob"),
-        ("rules", "labrt"),
+        ("invariants", "labrt"),
         ("labdisk", "labgob"),
         ("raft", "harness"),
         ("raft", "kvraft"),

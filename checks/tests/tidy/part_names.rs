@@ -10,7 +10,7 @@ const EXCEPTIONS: [(&str, &str); 6] = [
     ("kit/course/src/legacy.rs", "only the length of a name counts"),
     ("kit/course/src/part_key.rs", "the keys"),
     ("kit/lab/src/sample.rs", "only unit tests use it"),
-    ("kit/rules/src/rule.rs", "only the default edition has the rules on shards"),
+    ("kit/invariants/src/rule.rs", "only the default edition has the rules on shards"),
     ("kit/scenario/src/built_in.rs", "each handout has its own"),
 ];
 

@@ -11,7 +11,7 @@ const CHECKED: [&str; 11] = [
     "kit/labdisk/src",
     "kit/linear/src/stamps.rs",
     "kit/plain/std/src/sync/",
-    "kit/rules/src",
+    "kit/invariants/src",
     "kit/trace/src",
     "labgob/src",
     "labrpc/src",

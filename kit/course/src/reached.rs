@@ -1,7 +1,7 @@
 //! Situations in which bugs may show up, and which of them a simulated run reached. If no run of a
 //! batch has a split vote, the batch says nothing about how the solution handles split votes.
 //!
-//! The watcher that recognizes the situations is in `kit/rules` (`situations`). The test's process
+//! The watcher that recognizes the situations is in `kit/invariants` (`situations`). The test's process
 //! stores their names in its outcome.
 
 mod reference;

@@ -5,7 +5,7 @@
 
 use crate::{Evidence, Finding};
 use course::{Cause, CauseId, CauseKind, ClueId};
-use rules::NeedlessElections;
+use invariants::NeedlessElections;
 use trace::file::{Header, Trace};
 use trace::{Event, EventKind, Role};
 use viewer::ClusterState;

@@ -1,14 +1,14 @@
 //! The step that has led to a failure, as a finding: what is wrong, which message the step handled,
-//! what it changed, and where to look. `step_rules` finds the steps that depart from figure 2.
+//! what it changed, and where to look. `transitions` finds the steps that depart from figure 2.
 
 use crate::solution::{Observed, Solution, message_of};
 use crate::{Evidence, Finding, Kind, Moment, Place, Sentence, sentence};
 use course::{CauseId, CauseKind, Run, sorted};
 use std::path::Path;
-use step_rules::{Departure, Judgement};
 use trace::file::Trace;
 use trace::states::{Record, Step, Variable, ViewProblem};
 use trace::{Event, EventKind, Role};
+use transitions::{Departure, Judgement};
 use words::Words;
 
 mod echo;
@@ -34,7 +34,7 @@ pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
         return Vec::new();
     }
     let mut findings = Vec::new();
-    match step_rules::judge(&trace.header, &trace.events, &trace.states) {
+    match transitions::judge(&trace.header, &trace.events, &trace.states) {
         Judgement::Departs { view, departures, until } => {
             let solution = Solution::read(evidence.sources, &view);
             findings = of_departures(&departures, until, trace, evidence.run, &solution);
@@ -55,7 +55,7 @@ pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
 
 /// Returns the first step of a run that is unsafe, even if it has done no harm.
 pub fn unsafe_step(trace: &Trace, sources: &Path) -> Option<Finding> {
-    let judgement = step_rules::judge(&trace.header, &trace.events, &trace.states);
+    let judgement = transitions::judge(&trace.header, &trace.events, &trace.states);
     let Judgement::Departs { view, departures, .. } = judgement else { return None };
     let departure = departures.iter().find(|departure| departure.is_unsafe())?;
     Some(wrong_step(departure, trace, &Solution::read(sources, &view)))

@@ -1,7 +1,7 @@
 //! A failed check with the id of its cause.
 
 use course::{Cause, CauseId, CauseKind};
-use rules::BrokenInvariant;
+use invariants::BrokenInvariant;
 use std::fmt;
 use std::time::Duration;
 

@@ -14,8 +14,8 @@ pub use progress::Progress;
 
 use crate::proved_wrong;
 use course::CauseId;
+use invariants::BrokenInvariant;
 use labrt::{thread, world};
-use rules::BrokenInvariant;
 use std::panic;
 
 /// Reports that a rule is broken, at this log index if the rule is about one. The test then fails,

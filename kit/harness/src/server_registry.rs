@@ -8,7 +8,7 @@
 use crate::checks::{Sighting, broken};
 use course::CauseId;
 use course::SortedMap;
-use rules::BrokenInvariant;
+use invariants::BrokenInvariant;
 use trace::Incarnation;
 
 /// The servers of one cluster. `S` is a handle to a running server, which is cheap to clone.

@@ -80,17 +80,17 @@ impl ViewRecording {
         };
         let is_only_safety = current().is_some_and(|test| test.request.views == Views::Safe);
         // A long run takes seconds to judge.
-        match labrt::sim::unwatched(|| step_rules::judge(header, &events, &records)) {
-            step_rules::Judgement::Follows { .. } => Ok(()),
-            step_rules::Judgement::Departs { departures, .. }
-                if is_only_safety && !departures.iter().any(step_rules::Departure::is_unsafe) =>
+        match labrt::sim::unwatched(|| transitions::judge(header, &events, &records)) {
+            transitions::Judgement::Follows { .. } => Ok(()),
+            transitions::Judgement::Departs { departures, .. }
+                if is_only_safety && !departures.iter().any(transitions::Departure::is_unsafe) =>
             {
                 Ok(())
             }
             // One run may say too little about a variable.
-            step_rules::Judgement::DoubtedView { .. } if is_only_safety => Ok(()),
+            transitions::Judgement::DoubtedView { .. } if is_only_safety => Ok(()),
             // Servers that never call each other have no Raft.
-            step_rules::Judgement::NoView if !events.iter().any(is_call_by_server) => Ok(()),
+            transitions::Judgement::NoView if !events.iter().any(is_call_by_server) => Ok(()),
             judgement => Err(format!("LAB_VIEWS=required: {}", judgement.name())),
         }
     }

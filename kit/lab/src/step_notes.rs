@@ -6,11 +6,11 @@ use explain::{Observed, Solution};
 use std::cell::RefCell;
 use std::path::Path;
 use std::rc::Rc;
-use step_rules::{Judgement, judge};
 use trace::Entries as _;
 use trace::file::Trace;
 use trace::states::{Record, State, Step, Variable};
 use trace::{Event, FactKind};
+use transitions::{Judgement, judge};
 use viewer::StepNotes;
 use viewer::diagnosis::Moment;
 

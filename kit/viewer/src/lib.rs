@@ -3,7 +3,7 @@
 //!
 //! The module `cluster` is the only place that knows what an event shows about a server. The
 //! failure report, the columns of `lab log` and the picture in the browser all use it. The crate
-//! `rules` checks the rules of the paper, and `explain` finds out why a run failed.
+//! `invariants` checks the rules of the paper, and `explain` finds out why a run failed.
 //!
 //! - [`RunEnding`] shows how a failed run ended: the servers, and the last events that matter.
 //! - [`Entry`] and [`Columns`] form the log in columns, one per server.

@@ -145,7 +145,7 @@ pub fn shorten_builds(tree: &mut Tree) {
         text = text.replace(&row, &rows);
     }
     // This crate is compiled only once, and judges every run of a correct variation.
-    text = text.replace("\nstep-rules = { opt-level = 0 }", "\nstep-rules = { opt-level = 2 }");
+    text = text.replace("\ntransitions = { opt-level = 0 }", "\ntransitions = { opt-level = 2 }");
     *manifest = text.into_bytes();
 }
 

@@ -4,10 +4,10 @@
 
 use crate::cluster::Cluster;
 use crate::shared_watcher::Watched;
+use invariants::NeedlessElections;
 use labrt::time::Duration;
 use labrt::world;
 use raft::ServerId;
-use rules::NeedlessElections;
 use std::mem;
 use trace::{Call, Event, EventKind, Fact, Reaction, Watcher};
 

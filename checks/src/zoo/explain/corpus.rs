@@ -37,7 +37,7 @@ const SERVICE_BATCH: u32 = 5;
 const MAX_BATCHES: u32 = 100;
 
 /// The code that only reads a run's files. A change to it does not outdate a kept run.
-const READERS: [&str; 4] = ["kit/explain", "kit/lab", "kit/step-rules/src", "kit/viewer"];
+const READERS: [&str; 4] = ["kit/explain", "kit/lab", "kit/transitions/src", "kit/viewer"];
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct KeptBug {

@@ -3,7 +3,7 @@
 use super::{fitting, names};
 use crate::{Finding, sentence};
 use course::{SortedMap, SortedSet};
-use rules::NeedlessElections;
+use invariants::NeedlessElections;
 use std::time::Duration;
 use trace::file::Header;
 use trace::{Event, EventKind, Fact};

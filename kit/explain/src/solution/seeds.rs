@@ -6,9 +6,9 @@ use super::suspects::{Costs, Distance, Search};
 use super::writers::INCREMENTS;
 use super::{At, Observed, Solution};
 use course::SortedSet;
-use step_rules::Blame;
 use trace::FactKind;
 use trace::states::Variable;
+use transitions::Blame;
 
 const FOR_A_VALUE: Costs = Costs { value: 3, condition: 14, caller: 5, callee: 6 };
 

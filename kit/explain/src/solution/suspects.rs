@@ -7,8 +7,8 @@ use super::{At, Line, Observed, Solution};
 use course::sorted;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
-use step_rules::Blame;
 use trace::FactKind;
+use transitions::Blame;
 
 /// How far a statement is from the fault. The weights were chosen on the zoo's bugs.
 pub(super) type Distance = i32;

@@ -1,8 +1,8 @@
 use super::*;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
-use step_rules::Blame;
 use trace::Role;
+use transitions::Blame;
 
 /// The view and the facts, with names that are not those of the paper.
 const COMMON: &str = "

@@ -4,9 +4,9 @@
 use super::words::{self, Words};
 use crate::{Sentence, sentence};
 use course::CauseId;
-use step_rules::Departure;
 use trace::file::Header;
 use trace::states::{State, Variable};
+use transitions::Departure;
 
 /// Whether the sentence of a departure says the same as the failure.
 pub(super) fn repeats(cause: Option<CauseId>, departure: &Departure) -> bool {

@@ -1,7 +1,7 @@
 //! Which faults can lead to which failures.
 
 use course::CauseId;
-pub(super) use step_rules::Harm;
+pub(super) use transitions::Harm;
 
 /// Where and when the cause of a broken rule lies.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -3,10 +3,10 @@
 
 use super::harm::{self, Harm};
 use course::{CauseId, CauseKind, Run};
-use step_rules::Departure;
 use trace::file::Trace;
 use trace::states::Variable;
 use trace::{Event, EventKind, Fact};
+use transitions::Departure;
 
 /// Returns the restarts whose losses have reached a server that has failed, oldest first.
 pub(super) fn losses<'d>(

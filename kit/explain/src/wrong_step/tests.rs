@@ -9,10 +9,10 @@ use trace::states::{Disorder, Relation, Sender};
 
 /// The cases of the rules, which have every fault.
 const CASES: [(&str, &str); 4] = [
-    ("elections.txt", include_str!("../../../step-rules/src/elections.txt")),
-    ("logs.txt", include_str!("../../../step-rules/src/logs.txt")),
-    ("commits.txt", include_str!("../../../step-rules/src/commits.txt")),
-    ("restarts.txt", include_str!("../../../step-rules/src/restarts.txt")),
+    ("elections.txt", include_str!("../../../transitions/src/elections.txt")),
+    ("logs.txt", include_str!("../../../transitions/src/logs.txt")),
+    ("commits.txt", include_str!("../../../transitions/src/commits.txt")),
+    ("restarts.txt", include_str!("../../../transitions/src/restarts.txt")),
 ];
 
 fn gaps(mut template: &str) -> BTreeSet<&str> {
@@ -42,7 +42,7 @@ fn add_event(trace: &mut Trace, event: &Event) {
 fn finding(steps: &str) -> Finding {
     let trace = trace_text::trace(steps);
     let judgement =
-        step_rules::judge(&trace.header, &trace.events, &trace_text::states(&trace.events));
+        transitions::judge(&trace.header, &trace.events, &trace_text::states(&trace.events));
     match judgement {
         Judgement::Departs { departures, .. } => {
             wrong_step(&departures[0], &trace, &Solution::default())
@@ -63,7 +63,7 @@ fn each_fault_has_a_sentence_whose_gaps_it_fills() {
     let checked = RefCell::new(BTreeSet::new());
     let judged = |trace: &Trace, _: &str| {
         let states = trace_text::states(&trace.events);
-        let judgement = step_rules::judge(&trace.header, &trace.events, &states);
+        let judgement = transitions::judge(&trace.header, &trace.events, &states);
         if let Judgement::Departs { departures, .. } = &judgement {
             let departure = &departures[0];
             let id = departure.fault.id;

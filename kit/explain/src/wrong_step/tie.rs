@@ -7,10 +7,10 @@ use crate::Place;
 use course::{CauseId, CauseKind, Run, SortedSet};
 use std::path::Path;
 use std::time::Duration;
-use step_rules::{Blame, Departure};
 use trace::file::Trace;
 use trace::states::{Record, State, Variable};
 use trace::{Entries as _, Event, EventKind, Fact};
+use transitions::{Blame, Departure};
 
 /// What repeats until a failure shows in this time before it, which covers an election timeout.
 const LAST_PERIOD: Duration = Duration::from_secs(2);

@@ -2,10 +2,10 @@
 
 use crate::{Sentence, Value, sentence};
 use std::time::Duration;
-use step_rules::Departure;
 use trace::file::Header;
 use trace::states::{State, StateLog, Variable};
 use trace::{Entries as _, Event, EventKind, Role};
+use transitions::Departure;
 
 /// A log shows at most this many of its last runs of equal terms.
 const RUNS_SHOWN: usize = 4;
@@ -90,14 +90,14 @@ impl<'w> Words<'w> {
         variables.into_iter().map(named).collect()
     }
 
-    fn value(&self, value: &step_rules::Value) -> Value {
+    fn value(&self, value: &transitions::Value) -> Value {
         match value {
-            step_rules::Value::Number(number) => Value::Number(*number),
-            step_rules::Value::Server(server) => self.server(*server).into(),
-            step_rules::Value::Servers(servers) => self.servers(servers),
-            step_rules::Value::Log(log) => log_text(log).into(),
-            step_rules::Value::Variable(variable) => self.variable(*variable),
-            step_rules::Value::Of(variable, state) => self.of(*variable, state),
+            transitions::Value::Number(number) => Value::Number(*number),
+            transitions::Value::Server(server) => self.server(*server).into(),
+            transitions::Value::Servers(servers) => self.servers(servers),
+            transitions::Value::Log(log) => log_text(log).into(),
+            transitions::Value::Variable(variable) => self.variable(*variable),
+            transitions::Value::Of(variable, state) => self.of(*variable, state),
         }
     }
 

@@ -8,7 +8,7 @@
 
 use super::broken;
 use course::CauseId;
-use rules::BrokenInvariant;
+use invariants::BrokenInvariant;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 

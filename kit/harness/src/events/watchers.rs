@@ -3,8 +3,8 @@
 use super::real_messages::RealMessages;
 use crate::failing::{self, proved_wrong};
 use crate::run_context::RunContext;
+use invariants::{BrokenInvariant, Groups};
 use labrt::record::Mutex;
-use rules::{BrokenInvariant, Groups};
 use std::sync::Arc;
 use trace::{Event, EventKind, Reaction, Watcher};
 

@@ -107,8 +107,8 @@ fn a_broken_rule_fails_the_test_and_the_events_are_beside_the_log() {
     assert_eq!(trace.header.seed, 5);
     assert_eq!(trace.cut_off, None);
     assert_eq!(trace.events.len(), 3 + 2 * 4, "{:?}", trace.events);
-    let options = rules::Options { servers: 3, persistence: trace.header.persistence };
-    let mut rules = rules::Rules::new(options);
+    let options = invariants::Options { servers: 3, persistence: trace.header.persistence };
+    let mut rules = invariants::Rules::new(options);
     let broken = trace.events.iter().find_map(|event| rules.see(event));
     assert_eq!(broken.unwrap().to_string(), BROKEN, "the file is judged as the run was");
 }

@@ -2,7 +2,7 @@
 //! the file records, because the check cannot repeat all of those.
 
 use course::{CauseId, RELEASE};
-use rules::{BrokenInvariant, Groups};
+use invariants::{BrokenInvariant, Groups};
 use std::fmt;
 use trace::file::Trace;
 use trace::{Event, EventKind};

@@ -1,7 +1,7 @@
 //! A request of the leader resets the election timer, even if its entries are refused (5.2).
 //!
 //! The test fails only on needless elections, which a timer that every such request resets cannot
-//! start (`rules::NeedlessElections`). A leader that stops sending causes none.
+//! start (`invariants::NeedlessElections`). A leader that stops sending causes none.
 
 use harness::{Figures, step};
 use labrpc::{Cut, LinkFaults};

@@ -53,7 +53,7 @@ fn only_the_kits_own_folders_are_recognized() {
         ("kit/src/lib.rs", None),
         ("kit/lab/raft/src/lib.rs", None),
         ("kit/lab/mine.zip", None),
-        ("raft/src/kit/rules/vote.rs", None),
+        ("raft/src/kit/invariants/vote.rs", None),
     ] {
         assert_eq!(kit_folder_of(path.as_ref()), expected.map(Path::new), "{path}");
     }
