@@ -21,7 +21,7 @@ const ONLY: [(&str, &[&str]); 11] = [
 const GIVEN: [&str; 5] = ["plain", "labgob", "labrpc", "labdisk", "labrt"];
 
 /// Packages that must not depend on a student's crate, not even indirectly.
-const WITHOUT_STUDENTS: [&str; 4] = ["cluster", "harness", "hunt", "lab"];
+const WITHOUT_STUDENTS: [&str; 4] = ["clients", "harness", "hunt", "lab"];
 
 #[test]
 fn no_package_has_a_forbidden_dependency() {

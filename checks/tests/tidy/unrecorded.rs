@@ -5,7 +5,7 @@ use checks::tree::{Source, assert_tidy, sources};
 
 /// The code that runs in a test's world, apart from labrt and the students' crates.
 const CHECKED: [&str; 11] = [
-    "kit/cluster/src",
+    "kit/clients/src",
     "kit/harness/src",
     "kit/hunt/src",
     "kit/labdisk/src",

@@ -4,7 +4,7 @@
 //! linearizable. Once all servers are up and connected again, every clerk must be answered. If
 //! `max_raft_state` is given, snapshots keep the servers' Raft state below that many bytes.
 
-pub use cluster::Waiting;
+pub use clients::Waiting;
 
 use crate::{Client, ClientLinks, Cluster, ELECTION_TIMEOUT, element};
 use ::hunt::long_scenario;
@@ -57,7 +57,7 @@ pub fn late_duplicates(max_raft_state: Option<usize>) -> ScenarioResult {
         cluster.check_appends(&key, &value, [(number, APPENDS_PER_CLIENT)]);
     }
     let mut writer = cluster.make_client(clients + 1, cluster.servers());
-    ::cluster::repeat_each_write(&cluster, [&mut writer, &mut checker], "k");
+    ::clients::repeat_each_write(&cluster, [&mut writer, &mut checker], "k");
     cluster.finish()
 }
 

@@ -1,6 +1,6 @@
 //! The cluster: servers of the student's key/value service, and clients with the student's clerk.
 
-use cluster::{Client, Group, Kind, NetworkMode, Operation, Service, Start};
+use clients::{Client, Group, Kind, NetworkMode, Operation, Service, Start};
 use kvraft::{Clerk, KvServer, ServerId};
 use labrpc::{ClientEnd, Server};
 use std::ops::Deref;
@@ -24,7 +24,7 @@ impl Cluster {
             let (me, persister) = (ServerId(start.me), start.persister);
             KvService(KvServer::new(start.peers, me, persister, max_raft_state))
         };
-        ::cluster::host(launch, make_clerk);
+        ::clients::host(launch, make_clerk);
         let group = Group::alone(servers, network_mode, launch);
         network_mode.log_step(format_args!(
             "Setup {{ servers: {servers}, network_mode: {network_mode:?}, max_raft_state: \
@@ -71,7 +71,7 @@ impl Service for KvService {
     }
 }
 
-impl cluster::Clerk for KvClerk {
+impl clients::Clerk for KvClerk {
     fn perform(&mut self, Operation { kind, key, value }: &Operation) -> String {
         match kind {
             Kind::Get => return self.0.get(key),

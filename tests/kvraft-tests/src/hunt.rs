@@ -3,7 +3,7 @@
 use crate::{Client, Cluster, NetworkMode};
 use ::hunt::scenario::{self, Scenario, Step};
 use ::hunt::{ClientQueues, Stage, Workload};
-use cluster::KeySteps;
+use clients::KeySteps;
 use harness::{ScenarioResult, ServerGroup};
 
 /// Plays a scenario of this part, which the seed or a file provides.

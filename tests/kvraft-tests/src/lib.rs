@@ -17,7 +17,7 @@
 //! let held = cluster.finish();
 //! ```
 //!
-//! The package `cluster` contains the parts that the clusters of all services share: starts and
+//! The package `clients` contains the parts that the clusters of all services share: starts and
 //! crashes, partitions, clients whose operations are recorded, and the check of the whole history.
 //!
 //! The steps and numbers come from the course. Where the course's own harness has a bug, a comment
@@ -35,7 +35,7 @@ mod cluster;
 mod hunt;
 mod scenario;
 
-pub use ::cluster::{Client, ClientLinks, ELECTION_TIMEOUT, NetworkMode, element};
+pub use ::clients::{Client, ClientLinks, ELECTION_TIMEOUT, NetworkMode, element};
 pub use cluster::Cluster;
 pub use hunt::hunt;
 pub use scenario::{Scenario, speed};

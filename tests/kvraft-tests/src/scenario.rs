@@ -2,7 +2,7 @@
 //! the faults that the test asks for (an unreliable network, partitions, restarts).
 
 use crate::{Client, ClientLinks, Cluster, ELECTION_TIMEOUT, NetworkMode, element};
-use cluster::ClientThreads;
+use clients::ClientThreads;
 use harness::{ScenarioResult, failure, think};
 use labrt::rand::{random_bool, random_range};
 use labrt::sync::atomic::{AtomicBool, Ordering};

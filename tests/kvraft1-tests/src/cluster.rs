@@ -1,6 +1,6 @@
 //! The cluster: servers of the student's key/value service, and clients with the student's clerk.
 
-use cluster::{ClientLinks, Group, NetworkMode, Service, Start};
+use clients::{ClientLinks, Group, NetworkMode, Service, Start};
 use harness::ScenarioResult;
 use hunt::scenario::{Part, Scenario};
 use kvraft1::{Clerk, KvServer, ServerId};

@@ -10,6 +10,6 @@ mod signatures;
 mod cluster;
 mod scenario;
 
-pub use ::cluster::{ELECTION_TIMEOUT, NetworkMode, SOON};
+pub use ::clients::{ELECTION_TIMEOUT, NetworkMode, SOON};
 pub use cluster::{Cluster, hunt};
 pub use scenario::{Scenario, speed};

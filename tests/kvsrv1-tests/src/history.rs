@@ -1,8 +1,8 @@
 //! The [`Recorder`] that the clients of a test share.
 
 use crate::client::Client;
-use cluster::Cluster;
-use cluster::recorder::{Recorder, Versioned};
+use clients::Cluster;
+use clients::recorder::{Recorder, Versioned};
 use harness::{Figures, ScenarioResult, ServerGroup, proved_wrong};
 use kvsrv1::KvClerk;
 use labrt::record::Mutex;

@@ -23,7 +23,7 @@ mod server;
 mod task;
 
 pub use client::Client;
-pub use cluster::NetworkMode;
+pub use clients::NetworkMode;
 pub use history::History;
 pub use hunt::hunt;
 pub use key_steps::{KeyClients, KeySteps, hold_instead_of_copying};

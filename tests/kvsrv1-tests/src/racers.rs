@@ -1,7 +1,7 @@
 //! Clients that compete for the same keys. The check of the history judges what they saw.
 
 use crate::client::Client;
-use cluster::ClientThreads;
+use clients::ClientThreads;
 use harness::think;
 use kvsrv1::KvClerk;
 use labrt::rand::{random_bool, random_range};

@@ -2,7 +2,7 @@
 
 use crate::client::Client;
 use crate::history::History;
-use cluster::{Group, NetworkMode, Service};
+use clients::{Group, NetworkMode, Service};
 use kvsrv1::{Clerk, KvServer};
 use labrpc::Server;
 use std::ops::Deref;

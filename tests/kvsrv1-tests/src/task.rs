@@ -1,6 +1,6 @@
 //! Work on a thread of its own, for which a test waits only so long.
 
-use cluster::Cluster;
+use clients::Cluster;
 use harness::checks::stop_if_failed;
 use harness::{CauseId, CheckFailure};
 use labrt::channel::{Receiver, bounded};

@@ -3,7 +3,7 @@
 use crate::replicas::{Replicas, Submits};
 use ::hunt::scenario::Step;
 use ::hunt::{Stage, Workload};
-use cluster::NetworkMode;
+use clients::NetworkMode;
 use harness::{ScenarioResult, ServerGroup};
 
 /// Plays a scenario of part 3R, which the seed or a file provides.

@@ -19,6 +19,6 @@ mod probe;
 mod replicas;
 mod witness;
 
-pub use cluster::NetworkMode;
+pub use clients::NetworkMode;
 pub use hunt::hunt;
 pub use replicas::{Replicas, Submits};

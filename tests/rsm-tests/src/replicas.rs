@@ -4,7 +4,7 @@
 use crate::journal::{AppliedAt, Journal};
 use crate::probe::{ProbeLog, serve_probe};
 use crate::witness::Witness;
-use cluster::{Group, NetworkMode, SOON, Service, Start};
+use clients::{Group, NetworkMode, SOON, Service, Start};
 use harness::checks::stop_if_failed;
 use harness::{CheckFailure, ScenarioResult, failure};
 use labrpc::Server;

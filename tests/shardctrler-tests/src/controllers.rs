@@ -4,7 +4,7 @@
 use crate::configurations::{Configurations, list};
 use crate::history::{Operation, check_history, stamped};
 use crate::origins::Origins;
-use cluster::{ClientLinks, Cluster, Done, Service, Start};
+use clients::{ClientLinks, Cluster, Done, Service, Start};
 use harness::{CheckFailure, Figures, NetworkMode, ScenarioResult, failure, proved_wrong};
 use labrpc::Server;
 use labrt::rand::rng;
@@ -18,11 +18,11 @@ use std::sync::Arc;
 
 const SERVERS: usize = 3;
 
-/// The shard controllers of a test. They have the methods of a [`cluster::Group`]. Clones are
+/// The shard controllers of a test. They have the methods of a [`clients::Group`]. Clones are
 /// handles on the same controllers.
 #[derive(Clone)]
 pub struct Controllers {
-    group: cluster::Group,
+    group: clients::Group,
     record: Arc<ObservedHistory>,
 }
 
@@ -47,7 +47,7 @@ struct Controller(ShardCtrler);
 
 impl Controllers {
     pub fn alone(network_mode: NetworkMode) -> Controllers {
-        let group = cluster::Group::alone(SERVERS, network_mode, launch);
+        let group = clients::Group::alone(SERVERS, network_mode, launch);
         Controllers { group, record: ObservedHistory::new(Configurations::default()) }
     }
 
@@ -117,9 +117,9 @@ fn launch(start: Start<'_>) -> Controller {
 }
 
 impl Deref for Controllers {
-    type Target = cluster::Group;
+    type Target = clients::Group;
 
-    fn deref(&self) -> &cluster::Group {
+    fn deref(&self) -> &clients::Group {
         &self.group
     }
 }

@@ -7,7 +7,7 @@
 //! configuration that is the newest at its moment.
 
 use crate::configurations::{in_words, list};
-use cluster::check_verdict;
+use clients::check_verdict;
 use harness::{CheckFailure, failure};
 use labrt::time::Duration;
 use labrt::world;

@@ -37,7 +37,7 @@ mod controllers;
 mod history;
 mod hunt;
 
-pub use cluster::{ClientLinks, NetworkMode};
+pub use clients::{ClientLinks, NetworkMode};
 pub use controllers::{Client, Controllers, Group, group};
 pub use hunt::ConfigSteps;
 pub use hunt::hunt;

@@ -7,7 +7,7 @@
 
 #![forbid(unsafe_code)]
 
-use cluster::Cluster;
+use clients::Cluster;
 use harness::graded;
 use labrpc::{Cut, Faults, LinkFaults};
 use labrt::rand::{

@@ -7,7 +7,7 @@ use crate::groups::{GIDS, Groups};
 use crate::keys::Keys;
 use ::hunt::long_scenario;
 use ::hunt::scenario::{Bytes, Servers, Step};
-use cluster::{Group, NetworkMode};
+use clients::{Group, NetworkMode};
 use harness::ScenarioResult;
 use labrpc::LinkFaults;
 use labrt::rand::{random_bool, random_range};

@@ -1,6 +1,6 @@
 //! The groups and their controllers, and what a test can do with them.
 
-use cluster::{
+use clients::{
     Client, Cluster, Group, Kind, NetworkMode, Operation, RAFT_STATE_SLACK, Service, Start,
     Waiting, await_shrinking,
 };
@@ -240,7 +240,7 @@ impl Service for ShardKvService {
     }
 }
 
-impl cluster::Clerk for ShardClerk {
+impl clients::Clerk for ShardClerk {
     fn perform(&mut self, Operation { kind, key, value }: &Operation) -> String {
         match kind {
             Kind::Get => return self.0.get(key),

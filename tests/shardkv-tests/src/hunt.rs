@@ -3,7 +3,7 @@
 use crate::{Client, Groups, NetworkMode};
 use ::hunt::scenario::{self, GroupName, List, Scenario, Step};
 use ::hunt::{ClientQueues, Stage, Workload};
-use cluster::KeySteps;
+use clients::KeySteps;
 use harness::{ScenarioResult, ServerGroup};
 use shardctrler_tests::ConfigSteps;
 

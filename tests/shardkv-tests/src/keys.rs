@@ -2,7 +2,7 @@
 //! and write them at the same time until they are stopped.
 
 use crate::groups::Groups;
-use cluster::{Client, ClientThreads, NetworkMode};
+use clients::{Client, ClientThreads, NetworkMode};
 use harness::{failure, random_text, think};
 use labrt::rand::{random_bool, random_range};
 use labrt::sync::atomic::{AtomicBool, Ordering};

@@ -17,7 +17,7 @@
 //! let held = groups.finish();
 //! ```
 //!
-//! The package `cluster` records and checks every operation of every client. `shardctrler_tests`
+//! The package `clients` records and checks every operation of every client. `shardctrler_tests`
 //! checks every configuration, as in the 4A tests. The shard rules (`invariants`) check what the groups
 //! do with their shards.
 //!
@@ -35,7 +35,7 @@ mod groups;
 mod hunt;
 mod keys;
 
-pub use cluster::{Client, ClientThreads, Group, NetworkMode, Waiting};
+pub use clients::{Client, ClientThreads, Group, NetworkMode, Waiting};
 pub use groups::{GIDS, Groups};
 pub use hunt::hunt;
 pub use keys::{Keys, crowd_on_any_key};

@@ -125,7 +125,7 @@ fn late_duplicates_beyond_4b() {
         let mut writer = groups.make_client();
         let mut other = groups.make_client();
         groups.join(&[100]);
-        cluster::repeat_each_write(&groups, [&mut writer, &mut other], "0");
+        clients::repeat_each_write(&groups, [&mut writer, &mut other], "0");
         groups.finish()
     });
 }

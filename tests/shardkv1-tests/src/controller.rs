@@ -1,6 +1,6 @@
 //! A student's controller, whose queries are checked.
 
-use cluster::Cluster;
+use clients::Cluster;
 use harness::log::step_about;
 use harness::{failure, proved_wrong, step};
 use labrt::record::Mutex;

@@ -2,7 +2,7 @@
 
 use crate::controller::{Configurations, Controller};
 use crate::gates::Gates;
-use cluster::{Cluster, Group, NetworkMode, RAFT_STATE_SLACK, Service, Start, await_shrinking};
+use clients::{Cluster, Group, NetworkMode, RAFT_STATE_SLACK, Service, Start, await_shrinking};
 use harness::ScenarioResult;
 use kvsrv1::KvServer;
 use kvsrv1_tests::{Client, History, StoreService};
@@ -185,7 +185,7 @@ fn make_controller(
     }
 }
 
-pub(crate) fn students_controller(make_end: cluster::MakeEnd) -> ShardCtrler {
+pub(crate) fn students_controller(make_end: clients::MakeEnd) -> ShardCtrler {
     ShardCtrler::new(make_end(&store_name()), make_end)
 }
 

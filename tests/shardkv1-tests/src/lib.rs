@@ -21,7 +21,7 @@ mod hunt;
 mod steps;
 
 pub use change::{Change, at_each_request};
-pub use cluster::{NetworkMode, SOON};
+pub use clients::{NetworkMode, SOON};
 pub use controller::Controller;
 pub use deployment::{Deployment, MAX_RAFT_STATE, Setup};
 pub use gates::Trouble;

@@ -3,7 +3,7 @@
 use crate::MAX_RAFT_STATE;
 use crate::deployment::Deployment;
 use crate::gates::Trouble;
-use cluster::SOON;
+use clients::SOON;
 use harness::{CauseId, failure, step};
 use kvsrv1_tests::{Client, Keys, Racers, Task};
 use labrt::rand::random_range;

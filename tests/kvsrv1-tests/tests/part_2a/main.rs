@@ -2,7 +2,7 @@
 
 mod memory;
 
-use cluster::SOON;
+use clients::SOON;
 use harness::{CauseId, failure, graded};
 use kvsrv1::{Clerk, KvClerk, PutError};
 use kvsrv1_tests::{Client, LoneServer, NetworkMode, Racers, StoreService, Task};

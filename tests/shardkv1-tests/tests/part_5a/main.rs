@@ -78,7 +78,7 @@ fn delete_basic_5a() {
         fill_log();
         let most = before * 3 / 4;
         let group = deployment.group(FIRST_GROUP);
-        cluster::await_shrinking(|| group.largest_snapshot().saturating_sub(most));
+        clients::await_shrinking(|| group.largest_snapshot().saturating_sub(most));
         let after = group.largest_snapshot();
         deployment.ensure(after <= most, || {
             failure!(

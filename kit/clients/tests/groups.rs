@@ -2,7 +2,7 @@
 
 #![forbid(unsafe_code)]
 
-use cluster::{Cluster, Group, MakeEnd, NetworkMode, Service, Start};
+use clients::{Cluster, Group, MakeEnd, NetworkMode, Service, Start};
 use harness::simulated;
 use labrpc::{ClientEnd, Rpc, Server};
 use labrt::thread::sleep;

@@ -201,7 +201,7 @@ impl Cluster {
     ) -> Group {
         assert!(
             Host::present().is_none(),
-            "these servers cannot run in their own processes: call cluster::host first"
+            "these servers cannot run in their own processes: call clients::host first"
         );
         let shared = self.shared.clone();
         let group = ServerGroup::new(&self.shared.testbed, index, move |group, boot: Boot| {
