@@ -1,4 +1,4 @@
-# Every night, a minute of random input for each fuzz target (fuzz/README.md).
+# Every night, a minute of random input for each fuzz target (checks/fuzz/README.md).
 # The schedule counts only in a repository whose variable NIGHTLY is `true`.
 name: fuzz
 
@@ -24,14 +24,14 @@ jobs:
       - uses: actions/checkout@v6
       - run: rustup toolchain install nightly --profile minimal
       - run: cargo install cargo-fuzz --locked
-      - run: mkdir -p fuzz/corpus/${{ matrix.target }}
+      - run: mkdir -p checks/fuzz/corpus/${{ matrix.target }}
       - name: A minute, from the committed inputs on
         run: >-
-          cargo +nightly fuzz run ${{ matrix.target }}
-          fuzz/corpus/${{ matrix.target }} fuzz/seeds/${{ matrix.target }} -- -max_total_time=60
+          cargo +nightly fuzz run --fuzz-dir checks/fuzz ${{ matrix.target }}
+          checks/fuzz/corpus/${{ matrix.target }} checks/fuzz/seeds/${{ matrix.target }} -- -max_total_time=60
       - name: Keep the input that failed
         if: failure()
         uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.target }}
-          path: fuzz/artifacts
+          path: checks/fuzz/artifacts

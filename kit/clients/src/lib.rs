@@ -6,10 +6,10 @@
 //! share one log:
 //!
 //! ```no_run
-//! # use cluster::{Clerk, Service, Start};
+//! # use clients::{Clerk, Service, Start};
 //! # use labrpc::ClientEnd;
 //! # fn play<S: Service, C: Clerk>(server: fn(Start<'_>) -> S, clerk: fn(Vec<ClientEnd>) -> C) {
-//! use cluster::{Group, NetworkMode};
+//! use clients::{Group, NetworkMode};
 //!
 //! let group = Group::alone(5, NetworkMode::Reliable, server);
 //! let mut client = group.make_client(0, group.servers(), clerk);
@@ -27,13 +27,13 @@
 //! group with a function that creates its servers:
 //!
 //! ```no_run
-//! # use cluster::{MakeEnd, Service, Start};
+//! # use clients::{MakeEnd, Service, Start};
 //! # use labrpc::ClientEnd;
 //! # fn play<C: Service, S: Service>(
 //! #     controller: fn(Start<'_>) -> C,
 //! #     shard_kv: fn(u64, Vec<ClientEnd>, MakeEnd) -> S,
 //! # ) {
-//! use cluster::{Cluster, NetworkMode};
+//! use clients::{Cluster, NetworkMode};
 //!
 //! let cluster = Cluster::of_groups(&[("C", 3), ("100", 3), ("101", 3)]);
 //! let controllers = cluster.group("C", controller);

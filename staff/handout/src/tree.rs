@@ -20,7 +20,7 @@ use upgrade::Vendor;
 
 /// The paths that are not handed out. Marked code, the kit's own tests and hidden files are
 /// left out as well.
-const LEFT_OUT: [&str; 20] = [
+const LEFT_OUT: [&str; 19] = [
     "CHANGELOG.md",
     "CONTRIBUTING.md",
     "checks",
@@ -35,7 +35,6 @@ const LEFT_OUT: [&str; 20] = [
     "docs/performance.md",
     "docs/zoo.md",
     "editions",
-    "fuzz",
     "kit/README.md",
     "kit/plain/example",
     "kit/plain/suite",

@@ -13,7 +13,7 @@ const CONTRIBUTORS_PAGES: [(&str, &str); 4] = [
     ("CONTRIBUTING.md", "Contributing"),
     ("CHANGELOG.md", "Changelog"),
     ("kit/README.md", "The crates"),
-    ("fuzz/README.md", "Fuzzing the kit"),
+    ("checks/fuzz/README.md", "Fuzzing the kit"),
 ];
 
 /// Copies `docs` and the other pages of a tree into the folder `book`.

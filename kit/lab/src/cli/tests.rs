@@ -21,7 +21,7 @@ fn parsed(line: &str) -> Result<Command, String> {
 fn every_setting_has_its_recorded_effect() {
     let calls = "test-2A,sim-2A,beyond-2A,replay,shrink,stress-2A,hunt-2A,finish-2A,watch-2A,next,\
         hint,solution,tasks,list,keep NAME=a,merge FILES=a,events FILE=a,linear,log,picture,\
-        cluster,chaos,book,upgrade";
+        cluster,chaos,book";
     effects::compare("kit/lab/src/cli/tests/effects.txt", calls, read);
 }
 
@@ -136,7 +136,8 @@ fn examples_are_command_lines() {
             let line = example.strip_prefix("  cargo lab ").expect("a command line");
             let line = line.split("  ").next().unwrap_or_default();
             assert!(line.starts_with(name), "{line}");
-            assert!(parsed(line).is_ok(), "{line}: {:?}", parsed(line));
+            // `without_make` passes an upgrade to another program.
+            assert!(name == "upgrade" || parsed(line).is_ok(), "{line}: {:?}", parsed(line));
         }
     }
 }

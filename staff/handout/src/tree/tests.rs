@@ -45,7 +45,7 @@ fn what_is_for_the_reference_or_a_leftover_is_not_in_it() {
     let workspace = workspace(MARKED);
     let files = [
         ("docs/for-staff.md", false),
-        ("fuzz/Cargo.toml", false),
+        ("checks/fuzz/Cargo.toml", false),
         ("raft/src/vote/tests.rs", false),
         ("raft/src/vote/tests/more.rs", false),
         ("raft/tests/threads.rs", false),
