@@ -28,7 +28,8 @@ jobs:
       - name: A minute, from the committed inputs on
         run: >-
           cargo +nightly fuzz run --fuzz-dir checks/fuzz ${{ matrix.target }}
-          checks/fuzz/corpus/${{ matrix.target }} checks/fuzz/seeds/${{ matrix.target }} -- -max_total_time=60
+          checks/fuzz/corpus/${{ matrix.target }} checks/fuzz/seeds/${{ matrix.target }}
+          -- -max_total_time=60
       - name: Keep the input that failed
         if: failure()
         uses: actions/upload-artifact@v7

@@ -1,8 +1,8 @@
 //! Situations in which bugs may show up, and which of them a simulated run reached. If no run of a
 //! batch has a split vote, the batch says nothing about how the solution handles split votes.
 //!
-//! The watcher that recognizes the situations is in `kit/invariants` (`situations`). The test's process
-//! stores their names in its outcome.
+//! The watcher that recognizes the situations is in `kit/invariants` (`situations`). The test's
+//! process stores their names in its outcome.
 
 mod reference;
 

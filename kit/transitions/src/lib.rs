@@ -14,7 +14,8 @@
 //! - A step that a panic has ended is judged only by what it has done (`cut_short`).
 //! - If the view never agrees with the messages about a variable, it is the view that is doubted.
 //!
-//! These rules judge a run after its end. Unlike `invariants`, this crate is therefore never optimized.
+//! These rules judge a run after its end. Unlike `invariants`, this crate is therefore never
+//! optimized.
 
 #![forbid(unsafe_code)]
 

@@ -18,8 +18,8 @@
 //! ```
 //!
 //! The package `clients` records and checks every operation of every client. `shardctrler_tests`
-//! checks every configuration, as in the 4A tests. The shard rules (`invariants`) check what the groups
-//! do with their shards.
+//! checks every configuration, as in the 4A tests. The shard rules (`invariants`) check what the
+//! groups do with their shards.
 //!
 //! The steps and numbers come from the course. Where the course's own tests have a bug, a comment
 //! describes the fix.

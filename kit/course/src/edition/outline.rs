@@ -66,7 +66,9 @@ impl Outline {
             folders.push(format!("tests/{name}-tests"));
         }
         for name in &self.packages {
-            folders.push(format!("kit/{name}"));
+            // `cargo install` needs the package's name, but its folder says what it contains.
+            let folder = if name == "raftlab" { "real-cluster" } else { name };
+            folders.push(format!("kit/{folder}"));
         }
         folders
     }
