@@ -15,7 +15,7 @@ use crate::waiting_threads::FramesOfRows;
 use course::{Playback, Reached};
 use labrt::record::Mutex;
 use labrt::record::atomic::Number;
-use labrt::world::{self, FailureClues};
+use labrt::world;
 use std::sync::{Arc, OnceLock};
 use trace::EventKind;
 
@@ -51,8 +51,6 @@ pub(crate) struct RunContext {
     /// The callers of the threads that waited long when the run failed.
     pub(crate) frames_of_rows: Mutex<FramesOfRows>,
     pub(crate) storyteller: OnceLock<Storyteller>,
-    /// Where the run's world leaves its clues when it fails.
-    pub(crate) clues: OnceLock<Arc<OnceLock<FailureClues>>>,
 }
 
 /// Changes the record of how far a hunt has played its scenario. `change` must not take a lock.
@@ -71,11 +69,6 @@ impl RunContext {
         world::context(Arc::default)
     }
 
-    /// What the world knew about its failure, if it has failed.
-    pub(crate) fn clues(&self) -> FailureClues {
-        self.clues.get().and_then(|clues| clues.get()).cloned().unwrap_or_default()
-    }
-
     /// Returns the body of a world that runs `scenario` in this context.
     pub(crate) fn attach_to<T, S: FnOnce() -> T>(
         self: &Arc<RunContext>,
@@ -83,7 +76,7 @@ impl RunContext {
     ) -> impl FnOnce() -> T + use<T, S> {
         let context = self.clone();
         move || {
-            world::context(|| context).clues.get_or_init(world::failure_clues);
+            world::context(|| context);
             scenario()
         }
     }

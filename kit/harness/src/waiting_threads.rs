@@ -30,26 +30,25 @@ impl RunContext {
     /// Returns the failure with the callers in its table. If the test has waited in a call until
     /// its time limit, the message names that call.
     pub(crate) fn with_callers(&self, mut failure: Failure) -> Failure {
-        let table = self.clues().threads;
         let frames = self.frames_of_rows.lock();
         if frames.is_empty() {
             return failure;
         }
         if failure.kind == FailureKind::TimeLimit {
-            failure.message += &describe_call_of_test(&table, &frames).unwrap_or_default();
+            failure.message +=
+                &describe_call_of_test(&failure.threads, &frames).unwrap_or_default();
         }
-        Failure { threads: add_callers(table, &frames).to_string(), ..failure }
+        Failure { threads: add_callers(failure.threads, &frames), ..failure }
     }
 
-    /// The table of the failure, as the run's record contains it.
-    pub(crate) fn waiting_threads(&self) -> WaitingThreads {
-        let clues = self.clues();
+    /// The table of the failure, as the run's record contains it. It must not have callers yet.
+    pub(crate) fn waiting_threads(&self, failure: &Failure) -> WaitingThreads {
         // A cycle of locks ends the run at once, and has no table.
-        if let Some(cycle) = clues.cycle {
+        if let Some(cycle) = &failure.cycle {
             return WaitingThreads { rows: rows_of_cycle(cycle.threads()), remarks: Vec::new() };
         }
         let frames = self.frames_of_rows.lock();
-        let table = clues.threads;
+        let table = &failure.threads;
         let callers_of = |row: &ThreadRow| {
             let is_same = |own: &ThreadRow| own.name == row.name && own.place == row.place;
             let own = table.rows.iter().position(is_same).and_then(|index| frames.get(&index));

@@ -34,7 +34,7 @@ pub struct Observer {
     /// Gets each wait that begins with a server's lock held.
     pub wait: fn(LockedWait),
     /// Runs at the end of a failed simulation, on the stack of each thread whose long wait the
-    /// failure lists. Gets the index of its row in the table of the failure's clues.
+    /// failure lists. Gets the index of its row in the failure's table.
     pub listed: fn(usize),
 }
 

@@ -15,7 +15,7 @@ use std::time::Duration;
 use crate::limits::STACK_BYTES;
 use crate::sim::world_rules::{LeftoverThreads, WorldRules};
 use crate::sim::{Backend, LateKind, LatenessSettings, Policy, Schedule};
-use crate::world::{Failure, FailureClues, Options, World};
+use crate::world::{Failure, Options, World};
 use report::Describe;
 #[cfg(unix)]
 pub(crate) use report::exit_if_stuck_in_own_process;
@@ -169,7 +169,7 @@ impl Simulation {
         self,
         seeds: impl IntoIterator<Item = u64>,
         body: impl Fn() + Clone + Send + 'static,
-        describe: fn(&Failure, &FailureClues) -> String,
+        describe: fn(&Failure) -> String,
     ) -> Result<(), String> {
         let runner = SeedRunner::new(Simulation { describe: Some(describe), ..self }, body);
         let ended = runner.run_each(&mut seeds.into_iter());

@@ -7,7 +7,7 @@ use std::time::Duration;
 use labrt::Simulation;
 use labrt::frames::users_frames;
 use labrt::source::{Owner, from_workspace_root, owner_of};
-use labrt::world::{CycleThread, Failure, FailureClues, FailureKind, ThreadRow};
+use labrt::world::{CycleThread, Failure, FailureKind, ThreadRow};
 
 use super::{CRASHES, Case, HARM_ROW};
 
@@ -58,8 +58,8 @@ fn is_complete(message: &str) -> bool {
     message.contains(HARM_ROW) || message.contains(DOES_NOT_APPLY)
 }
 
-fn describe(failure: &Failure, clues: &FailureClues) -> String {
-    if let Some(cycle) = &clues.cycle {
+fn describe(failure: &Failure) -> String {
+    if let Some(cycle) = &failure.cycle {
         return match &cycle.threads()[..] {
             [thread] if thread.wanted_lock.is_some() => double_lock(thread),
             threads => cycle_of_waits(threads),
@@ -68,7 +68,7 @@ fn describe(failure: &Failure, clues: &FailureClues) -> String {
     match failure.kind {
         FailureKind::Panic if is_complete(&failure.message) => failure.message.clone(),
         FailureKind::Panic | FailureKind::Violation => panic_in_thread(failure),
-        FailureKind::Deadlock | FailureKind::TimeLimit => endless_wait(&clues.threads.rows),
+        FailureKind::Deadlock | FailureKind::TimeLimit => endless_wait(&failure.threads.rows),
         FailureKind::Livelock | FailureKind::Stuck => endless_loop(failure),
         FailureKind::Misuse => misuse(failure),
     }

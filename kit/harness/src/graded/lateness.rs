@@ -88,8 +88,12 @@ impl LatenessMonitor {
             .map_err(|error| format!("cannot measure how late threads wake: {error}"))
     }
 
-    /// The lateness so far, if it matters and may explain a failure.
-    pub(super) fn lateness(&self, context: &RunContext) -> Option<WakeupDelays> {
+    /// The lateness so far, if it matters and may explain a failure. `check` has failed the world.
+    pub(super) fn lateness(
+        &self,
+        context: &RunContext,
+        check: Option<usize>,
+    ) -> Option<WakeupDelays> {
         if context.is_proved_wrong() {
             return None;
         }
@@ -98,7 +102,7 @@ impl LatenessMonitor {
         let read = || Reading::now(self.has_children);
         measured.record_wake_up(Instant::now(), read);
         measured.end_period(Instant::now(), read());
-        let missed_limit = context.missed_limit().map(|limit| measured.during_last(limit));
+        let missed_limit = context.missed_limit(check).map(|limit| measured.during_last(limit));
         Some(WakeupDelays { missed_limit, ..measured.lateness() })
             .filter(WakeupDelays::may_affect_test)
     }

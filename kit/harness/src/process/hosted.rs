@@ -279,6 +279,6 @@ fn a_failure_in_a_server_keeps_its_cause_and_its_place() {
         let options = world::Options { name: "host".into(), seed: 1, time_limit: START_TIMEOUT };
         let failure = world::run(options, body).expect_err("the server has failed");
         assert_eq!(context.cause_of(&failure), cause);
-        assert_eq!(failing::failed_at(&context, &failure).place, cause.place);
+        assert_eq!(failing::failed_at(&context, &failure, Default::default()).place, cause.place);
     }
 }

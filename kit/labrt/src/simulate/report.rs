@@ -11,7 +11,7 @@ use crate::sim::Engine;
 use crate::sim::guard::bypass;
 use crate::sim::trace::Event;
 use crate::sim::world_rules::LeftoverThreads;
-use crate::world::{Failure, FailureClues, FailureKind, World};
+use crate::world::{Failure, FailureKind, World};
 
 /// The first byte of a report's file. A run that has not written it has not ended by itself.
 #[derive(Clone, Copy)]
@@ -52,7 +52,7 @@ pub(super) static FAILURE_HOOK: OnceLock<(u64, FailureHook, Option<Describe>)> =
 pub(super) type FailureHook = fn(u64, &Failure);
 
 /// Writes the report of a failure.
-pub(super) type Describe = fn(&Failure, &FailureClues) -> String;
+pub(super) type Describe = fn(&Failure) -> String;
 
 static WAITED_FOR_FOREIGN_LOCK: AtomicBool = AtomicBool::new(false);
 
@@ -90,22 +90,18 @@ pub(crate) fn on_first_failure(engine: &Engine, failure: &Failure) {
     let world = engine.world();
     let scene = FailureScene { events: engine.last_events(), lateness: engine.total_lateness() };
     world.scene.get_or_init(|| scene);
-    exit_with_failure(failure, &world.clues(), || describe_with_notes(&world, failure));
+    exit_with_failure(failure, || describe_with_notes(&world, failure));
 }
 
 /// Reports a thread that never reaches a scheduling point, and ends the process, if it exists only
 /// for this run. The caller is not a thread of the run.
 #[cfg(unix)]
 pub(crate) fn exit_if_stuck_in_own_process(failure: &Failure) {
-    exit_with_failure(failure, &FailureClues::default(), || describe(failure));
+    exit_with_failure(failure, || describe(failure));
 }
 
 /// Reports the failure and ends the process, if it exists only for this run.
-fn exit_with_failure(
-    failure: &Failure,
-    clues: &FailureClues,
-    default_report: impl FnOnce() -> String,
-) {
+fn exit_with_failure(failure: &Failure, default_report: impl FnOnce() -> String) {
     if REPORT_FILE.get().is_none() {
         return;
     }
@@ -113,7 +109,7 @@ fn exit_with_failure(
     let report = bypass(|| {
         let own_report = FAILURE_HOOK.get().and_then(|(seed, hook, describe)| {
             hook(*seed, failure);
-            describe.map(|describe| describe(failure, clues))
+            describe.map(|describe| describe(failure))
         });
         own_report.unwrap_or_else(default_report)
     });

@@ -79,7 +79,7 @@ impl<F: Fn() + Clone + Send + 'static> SeedRunner<F> {
         let Err(failure) = sim::run_world(&world, self.body.clone()).result else { return Ok(()) };
         (self.settings.on_failure)(seed, &failure);
         let report = match self.settings.describe {
-            Some(describe) => describe(&failure, &world.clues()),
+            Some(describe) => describe(&failure),
             None => describe_with_notes(&world, &failure),
         };
         let events = world.scene.get().map(|scene| scene.events.clone()).unwrap_or_default();

@@ -15,6 +15,13 @@ pub struct ThreadTable {
     pub remarks: Vec<String>,
 }
 
+impl ThreadTable {
+    /// Whether the table has no line.
+    pub fn is_empty(&self) -> bool {
+        self.rows.is_empty() && self.remarks.is_empty()
+    }
+}
+
 /// One thread, or several that do the same thing.
 #[doc(hidden)]
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use super::{Failure, FailureClues, FailureKind, Options, World, panic_hook};
+use super::{Failure, FailureKind, Options, World, panic_hook};
 use crate::record::{self, Kind, Operation};
 use crate::simulate::on_first_failure;
 use crate::thread_info::{CurrentThread, ThreadInfo};
@@ -33,7 +33,7 @@ impl World {
     pub(crate) fn fail_without_thread(self: &Arc<World>, kind: FailureKind, message: String) {
         let (kind, message) = self.prepend_cycle(kind, message);
         let failure = Failure::new(kind, message, None, self.elapsed());
-        self.fail_with(Failure { thread: "test".into(), ..failure }, report(Some(self)), None);
+        self.fail(Failure { thread: "test".into(), threads: report(Some(self)), ..failure });
     }
 
     /// Records a failure in the calling thread.
@@ -43,8 +43,7 @@ impl World {
         message: String,
         place: Option<String>,
     ) {
-        let (failure, threads) = self.failure_here(kind, message, place);
-        self.fail_with(failure, threads, None);
+        self.fail(self.failure_here(kind, message, place));
     }
 
     pub(super) fn failure_here(
@@ -52,7 +51,7 @@ impl World {
         kind: FailureKind,
         message: String,
         place: Option<String>,
-    ) -> (Failure, ThreadTable) {
+    ) -> Failure {
         record::note(Operation::new(Kind::Failing), 0);
         let elapsed = self.elapsed();
         let (info, proved) = (CurrentThread::get(), self.outcome.lock().is_violation_proved);
@@ -71,7 +70,7 @@ impl World {
         let backtrace = is_panic.then(|| panic_hook::backtrace(place.as_deref())).flatten();
         let backtrace = backtrace.map(|backtrace| backtrace.to_string());
         let failure = Failure::new(kind, message, Some(&info), elapsed);
-        (Failure { place, backtrace, ..failure }, threads)
+        Failure { place, backtrace, threads, ..failure }
     }
 
     /// If threads wait for each other in a cycle through a channel, that is the cause. The message
@@ -91,27 +90,15 @@ impl World {
         }
     }
 
-    /// Records a failure whose message says everything.
-    pub(crate) fn fail(self: &Arc<World>, failure: Failure) {
-        self.fail_with(failure, ThreadTable::default(), None);
-    }
-
     /// Only the first failure counts: later ones are usually consequences of it.
-    pub(super) fn fail_with(
-        self: &Arc<World>,
-        failure: Failure,
-        threads: ThreadTable,
-        check: Option<usize>,
-    ) {
-        let failure = Failure { threads: threads.to_string(), ..failure };
+    pub(crate) fn fail(self: &Arc<World>, failure: Failure) {
         match &self.engine {
             None => {
-                let clues = self.collect_clues(&failure, threads, check);
+                let failure = self.with_clues(failure);
                 record::replayer().inspect(|thread| _ = thread.take(Operation::new(Kind::Failed)));
-                // All three are set under one lock, so that they describe the same failure.
+                // Both are set under one lock, so that they describe the same failure.
                 let mut outcome = self.outcome.lock();
                 self.record.iter().for_each(|record| record.end_with_failure());
-                let _ = self.clues.set(clues);
                 outcome.failure.get_or_insert(failure);
                 drop(outcome);
                 self.ended.notify_all();
@@ -119,7 +106,7 @@ impl World {
             // Failures while a world is being shut down are too late to count.
             Some(engine) if engine.is_outcome_decided() => engine.end(),
             Some(engine) => {
-                let _ = self.clues.set(self.collect_clues(&failure, threads, check));
+                let failure = self.with_clues(failure);
                 on_first_failure(engine, &failure);
                 self.outcome.lock().failure = Some(failure);
                 engine.end();
@@ -127,21 +114,15 @@ impl World {
         }
     }
 
-    fn collect_clues(
-        self: &Arc<World>,
-        failure: &Failure,
-        threads: ThreadTable,
-        check: Option<usize>,
-    ) -> FailureClues {
+    fn with_clues(self: &Arc<World>, failure: Failure) -> Failure {
         let has_table = !failure.threads.is_empty();
         let was_refused = |info: &ThreadInfo| info.was_refused_thread.load(Ordering::Relaxed);
-        FailureClues {
-            threads,
-            check,
+        Failure {
             lock_held_in_call: has_table.then(|| lock_held_in_call(self)).flatten(),
             is_thread_refused: failure.kind == FailureKind::Panic
                 && ThreadInfo::try_current().is_some_and(was_refused),
             cycle: (failure.kind == FailureKind::Deadlock).then(cycle_of_this_thread).flatten(),
+            ..failure
         }
     }
 }

@@ -45,18 +45,10 @@ pub struct Failure {
     /// that others are waiting for comes first. For a violation, only the threads that may be the
     /// reason why something did not happen in time. Empty if the message says everything, as for a
     /// panic.
-    pub threads: String,
+    pub threads: ThreadTable,
     /// The backtrace of a panic, if `RUST_BACKTRACE` asks for it or the panic is in a library.
     /// `None` if the test has run out of threads or memory.
     pub backtrace: Option<String>,
-}
-
-/// What a test harness may want to know about a world's first failure, beyond the [`Failure`].
-#[doc(hidden)]
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct FailureClues {
-    /// The values of [`Failure::threads`].
-    pub threads: ThreadTable,
     /// The number that was given to [`fail_check`](super::fail_check), if that failed the world.
     pub check: Option<usize>,
     /// The line of the table of threads that names a lock which its holder keeps during a call or a
@@ -83,21 +75,21 @@ impl Failure {
             server: thread.and_then(|info| info.server.as_deref()).map(Into::into),
             place: None,
             elapsed,
-            threads: String::new(),
+            threads: ThreadTable::default(),
             backtrace: None,
+            check: None,
+            lock_held_in_call: None,
+            is_thread_refused: false,
+            cycle: None,
         }
     }
 }
 
 impl World {
-    /// Returns the clues of the first failure, or empty ones.
-    pub(crate) fn clues(&self) -> FailureClues {
-        self.clues.get().cloned().unwrap_or_default()
-    }
-
     /// The index of the row in the failure's table that shows a long wait of this thread.
     pub(crate) fn row_with_long_wait_of(&self, thread: u64) -> Option<usize> {
-        let rows = &self.clues.get()?.threads.rows;
+        let outcome = self.outcome.lock();
+        let rows = &outcome.failure.as_ref()?.threads.rows;
         rows.iter().position(|row| row.long_wait.is_some_and(|(id, _)| id == thread))
     }
 }

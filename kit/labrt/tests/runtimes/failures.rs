@@ -105,7 +105,8 @@ fn a_violation_is_told_with_the_threads_that_are_stuck() {
     }) {
         assert_eq!(failure.message, "nothing happened");
         assert!(failure.place.as_ref().unwrap().contains("tests/runtimes/failures.rs:"));
-        let lines: Vec<_> = failure.threads.lines().collect();
+        let table = failure.threads.to_string();
+        let lines: Vec<_> = table.lines().collect();
         assert!(lines[0].starts_with("  test "), "the lock's holder comes first: {failure}");
         assert!(lines[1].starts_with("    and holds "), "{failure}");
         assert!(lines[1].ends_with(": stuck waits for it"), "{failure}");
@@ -143,7 +144,7 @@ fn a_cycle_of_locks_is_found_at_once_though_others_run() {
             let took = format!("philosopher {index} took at kit/labrt/");
             assert!(message.contains(&waits) && message.contains(&took), "{message}");
         }
-        assert_eq!(failure.threads, "", "the message already names all threads of the cycle");
+        assert!(failure.threads.is_empty(), "the message already names all threads of the cycle");
     }
 }
 

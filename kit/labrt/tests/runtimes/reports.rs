@@ -86,12 +86,16 @@ fn a_report_tells_what_each_thread_waits_for() {
         joiner.unwrap().join().unwrap();
     });
     let line = |failure: &Failure, start: &str| {
-        let line = failure.threads.lines().find(|line| line.starts_with(start));
+        let table = failure.threads.to_string();
+        let line = table.lines().find(|line| line.starts_with(start));
         line.unwrap_or_else(|| panic!("no line begins with {start:?}: {failure}")).to_owned()
     };
     for failure in [&on_the_os, &simulated] {
         assert_eq!(failure.kind, FailureKind::TimeLimit, "{failure}");
-        assert!(failure.threads.starts_with("  S0/holder "), "others wait for it: {failure}");
+        assert!(
+            failure.threads.to_string().starts_with("  S0/holder "),
+            "others wait for it: {failure}"
+        );
         for (name, lock) in [("waiter", "Mutex<u8>"), ("reader", "RwLock<u16>")] {
             let holds = format!("    and holds the {lock} it took at kit/labrt/tests/");
             let waits = format!(": S0/{name} waits for it");
@@ -161,8 +165,9 @@ fn who_calls_with_the_lock_held_comes_first_and_is_no_one_that_waits_for_it() {
         }
         thread::sleep(LIMIT * 2);
     }) {
-        let lines: Vec<_> = failure.threads.lines().collect();
-        let (holder, rest) = lines[0].trim_start().split_once(" is in ").expect(&failure.threads);
+        let table = failure.threads.to_string();
+        let lines: Vec<_> = table.lines().collect();
+        let (holder, rest) = lines[0].trim_start().split_once(" is in ").expect(&table);
         assert!(holder.trim_end().starts_with("S1/replicator #"), "{failure}");
         assert!(rest.starts_with("`call` of Raft.AppendEntries, in kit/labrt/tests/"), "{failure}");
         assert!(lines[1].starts_with("    and holds the Mutex<u8> it took at "), "{failure}");
@@ -196,13 +201,14 @@ fn threads_that_do_the_same_on_all_servers_are_one_line() {
         }
         thread::sleep(LIMIT * 2);
     }) {
-        let line = failure.threads.lines().find(|line| line.contains("pacemaker"));
+        let table = failure.threads.to_string();
+        let line = table.lines().find(|line| line.contains("pacemaker"));
         let line = line.unwrap_or_else(|| panic!("{failure}"));
         assert!(
             line.starts_with("  S0 to S6/pacemaker (x42) waits for a condvar, no deadline, in")
         );
-        assert_eq!(failure.threads.lines().count(), 13, "{failure}");
-        assert!(failure.threads.ends_with("\n  and 3 more\n"), "{failure}");
+        assert_eq!(failure.threads.to_string().lines().count(), 13, "{failure}");
+        assert!(failure.threads.to_string().ends_with("\n  and 3 more\n"), "{failure}");
     }
 }
 
@@ -215,8 +221,9 @@ fn a_thread_that_rests_while_those_of_other_servers_do_not_is_worth_a_line() {
         world::fail("no agreement on 7");
     }) {
         assert_eq!(failure.message, "no agreement on 7");
-        assert_eq!(failure.threads.lines().count(), 1, "{failure}");
-        let line = failure.threads.trim_start();
+        assert_eq!(failure.threads.to_string().lines().count(), 1, "{failure}");
+        let table = failure.threads.to_string();
+        let line = table.trim_start();
         assert!(line.starts_with("S1/pacemaker "), "{failure}");
         assert!(
             line.contains("waits for a condvar, no deadline, in kit/labrt/tests/"),
@@ -234,7 +241,7 @@ fn threads_that_rest_as_most_do_are_no_news() {
         thread::sleep(STUCK_AFTER);
         world::fail("no agreement on 7");
     }) {
-        assert_eq!(failure.threads, "", "{failure}");
+        assert!(failure.threads.is_empty(), "{failure}");
     }
 }
 
@@ -257,7 +264,8 @@ fn a_timed_wait_that_is_over_is_told_as_one_for_the_lock() {
         });
         thread::sleep(LIMIT * 2);
     }) {
-        let lines: Vec<_> = failure.threads.lines().map(str::trim_start).collect();
+        let table = failure.threads.to_string();
+        let lines: Vec<_> = table.lines().map(str::trim_start).collect();
         assert!(lines[0].starts_with("S1/holder ") && lines[1].ends_with("S1/ticker waits for it"));
         let ticker = lines.iter().find(|line| line.starts_with("S1/ticker ")).unwrap();
         let waits = "waits for the Mutex<u8> that S1/holder took, in ";
@@ -280,8 +288,9 @@ fn threads_without_a_name_are_a_servers_and_the_tests_own_are_not() {
         assert_eq!(servers.len(), 3, "{servers:?}");
         world::fail("no agreement on 7");
     }) {
-        assert_eq!(failure.threads.lines().count(), 1, "{failure}");
-        let line = failure.threads.trim_start();
+        assert_eq!(failure.threads.to_string().lines().count(), 1, "{failure}");
+        let table = failure.threads.to_string();
+        let line = table.trim_start();
         assert!(line.starts_with("S0 to S2/reports.rs:"), "{failure}");
     }
 }
@@ -295,7 +304,7 @@ fn what_is_proved_needs_no_threads() {
         world::proved();
         world::fail("two leaders in term 4");
     }) {
-        assert_eq!(failure.threads, "", "{failure}");
+        assert!(failure.threads.is_empty(), "{failure}");
     }
 }
 
@@ -305,7 +314,8 @@ fn of_very_many_threads_most_are_named() {
         (0..310).for_each(|_| spawn(2, "message", thread::park));
         thread::sleep(LIMIT * 2);
     }) {
-        let last = failure.threads.lines().last().unwrap();
+        let table = failure.threads.to_string();
+        let last = table.lines().last().unwrap();
         assert_eq!(last, "  311 threads are alive: 310 are S2/message", "{failure}");
     }
 }

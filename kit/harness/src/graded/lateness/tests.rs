@@ -55,7 +55,7 @@ fn lateness_is_no_excuse_for_what_is_proved_wrong() {
     *watch.statistics.lock() = measured;
     let context = RunContext::default();
     context.mark_proved_wrong();
-    assert_eq!(watch.lateness(&context), None);
+    assert_eq!(watch.lateness(&context, None), None);
 }
 
 #[test]
@@ -74,7 +74,7 @@ fn the_tests_own_time_tells_a_slow_machine_from_a_solution_that_spins() {
 fn a_pause_counts_before_the_watching_thread_has_woken() {
     let watch = LatenessMonitor::default();
     watch.statistics.lock().last_wake_up = Instant::now().checked_sub(MS * 2020);
-    let lateness = watch.lateness(&RunContext::default()).expect("a wake-up is overdue");
+    let lateness = watch.lateness(&RunContext::default(), None).expect("a wake-up is overdue");
     assert!(lateness.worst_seconds >= 2.0, "{lateness}");
 }
 

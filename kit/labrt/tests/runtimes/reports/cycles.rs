@@ -43,7 +43,8 @@ fn a_cycle_through_a_channel_is_the_headline() {
         assert_eq!(failure.kind, FailureKind::Deadlock, "{failure}");
         let cycle = "deadlock: S2/applier and S2/service wait for each other; a_test took longer";
         assert!(failure.message.starts_with(cycle), "{failure}");
-        let lines: Vec<_> = failure.threads.lines().collect();
+        let table = failure.threads.to_string();
+        let lines: Vec<_> = table.lines().collect();
         assert!(lines[0].contains("sends to S2/service, in kit/labrt/tests/"), "{failure}");
     }
 }

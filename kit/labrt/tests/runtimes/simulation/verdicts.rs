@@ -12,9 +12,10 @@ use crate::failures::tick;
 use crate::schedules::{BACKENDS, LIMIT, clean, failure};
 
 /// The report's line about this thread.
-fn line<'a>(failure: &'a Failure, thread: &str) -> &'a str {
-    let found = failure.threads.lines().find(|line| line.trim_start().starts_with(thread));
-    found.unwrap_or_else(|| panic!("no line for {thread} in\n{}", failure.threads))
+fn line(failure: &Failure, thread: &str) -> String {
+    let table = failure.threads.to_string();
+    let found = table.lines().find(|line| line.trim_start().starts_with(thread));
+    found.unwrap_or_else(|| panic!("no line for {thread} in\n{table}")).to_owned()
 }
 
 #[test]
