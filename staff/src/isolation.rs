@@ -210,7 +210,7 @@ pub fn cargo_home() -> PathBuf {
     tool_home("CARGO_HOME", ".cargo")
 }
 
-pub fn rustup_home() -> PathBuf {
+pub(crate) fn rustup_home() -> PathBuf {
     tool_home("RUSTUP_HOME", ".rustup")
 }
 

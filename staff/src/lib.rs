@@ -4,6 +4,7 @@
 //! No handout contains this package. It is a library because `checks` also runs make in a
 //! [`work_tree`], and plants the patches of the [`zoo`].
 
+#![cfg_attr(clippy, warn(unreachable_pub))]
 #![forbid(unsafe_code)]
 
 pub mod cli;

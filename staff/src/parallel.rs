@@ -9,7 +9,7 @@ pub fn cores() -> usize {
 
 /// Calls `work` for each item, with one thread per worker. The results are in the order of the
 /// items. Each thread passes its own worker to `work`.
-pub fn map_with<W: Send, T: Send, R: Send>(
+pub(crate) fn map_with<W: Send, T: Send, R: Send>(
     items: impl IntoIterator<Item = T>,
     workers: impl IntoIterator<Item = W>,
     work: impl Fn(&mut W, T) -> R + Sync,

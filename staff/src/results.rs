@@ -56,7 +56,7 @@ impl Results {
     }
 
     /// Whether the runner blames the kit or the machine. It may have left out runs for that reason.
-    pub fn is_kit_fault(&self) -> bool {
+    pub(crate) fn is_kit_fault(&self) -> bool {
         self.ended == "kit-fault"
     }
 
@@ -108,7 +108,7 @@ impl Results {
     }
 
     /// Changes each report, and the message of each failure.
-    pub fn edit_texts(&mut self, edit: impl Fn(&str) -> String) {
+    pub(crate) fn edit_texts(&mut self, edit: impl Fn(&str) -> String) {
         for test in &mut self.tests {
             let messages = test.runs.iter_mut().filter_map(|run| run.what.as_mut());
             for text in messages.chain(&mut test.report) {

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use tempfile::TempDir;
 
 /// The parts 2A, 2B and 3A, with one test each.
-pub fn course() -> Course {
+pub(crate) fn course() -> Course {
     let part = |name: &str, test: &str| {
         json!({ "name": name, "title": format!("part {name}"), "key": name, "package": "tests",
             "binary": format!("part_{}", name.to_lowercase()), "tests_per_core": 1,
@@ -20,24 +20,24 @@ pub fn course() -> Course {
 }
 
 /// A folder for a single test, which is removed when this is dropped.
-pub struct Folder(TempDir);
+pub(crate) struct Folder(TempDir);
 
 impl Folder {
     /// Creates a folder with these files. The text of each file is its path.
-    pub fn with(files: &[&str]) -> Folder {
+    pub(crate) fn with(files: &[&str]) -> Folder {
         let folder = tempfile::Builder::new().prefix("raftlab-").tempdir().expect("writable");
         let folder = Folder(folder);
         files.iter().for_each(|file| folder.write(file, file));
         folder
     }
 
-    pub fn write(&self, path: impl AsRef<Path>, text: impl AsRef<[u8]>) {
+    pub(crate) fn write(&self, path: impl AsRef<Path>, text: impl AsRef<[u8]>) {
         let path = self.at(path);
         fs::create_dir_all(path.parent().expect("a file is in a folder")).expect("writable");
         fs::write(path, text).expect("writable");
     }
 
-    pub fn at(&self, path: impl AsRef<Path>) -> PathBuf {
+    pub(crate) fn at(&self, path: impl AsRef<Path>) -> PathBuf {
         self.0.path().join(path)
     }
 }

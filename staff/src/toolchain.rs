@@ -16,12 +16,12 @@ static SYSROOT: LazyLock<Option<PathBuf>> = LazyLock::new(|| {
 });
 
 /// The folder of the compiler that this tree had when it was first asked for.
-pub fn sysroot() -> Option<&'static Path> {
+pub(crate) fn sysroot() -> Option<&'static Path> {
     SYSROOT.as_deref()
 }
 
 /// Makes a program and its children use that compiler.
-pub fn pin(command: &mut Command) {
+pub(crate) fn pin(command: &mut Command) {
     command.envs(NO_INSTALLING);
     let Some(sysroot) = sysroot() else { return };
     match sysroot.strip_prefix(rustup_home().join("toolchains")) {

@@ -87,7 +87,7 @@ impl WorkTree {
 
     /// Prepares a build without any submission, in which only the kit may be compiled until
     /// [`end_kit`](WorkTree::end_kit). It continues such a build if that was interrupted.
-    pub fn begin_kit(&self) -> Result<(), String> {
+    pub(crate) fn begin_kit(&self) -> Result<(), String> {
         if self.unfinished_mark.exists() {
             return Ok(());
         }
@@ -100,7 +100,10 @@ impl WorkTree {
     }
 
     /// Keeps the current build, without these packages, for [`reset_build`](WorkTree::reset_build).
-    pub fn keep_build<'p>(&self, without: impl Iterator<Item = &'p str>) -> Result<(), String> {
+    pub(crate) fn keep_build<'p>(
+        &self,
+        without: impl Iterator<Item = &'p str>,
+    ) -> Result<(), String> {
         let packages = without.flat_map(|name| ["--package", name]);
         let mut clean = self.command(cargo());
         self.succeed(clean.args(["clean", "--quiet"]).args(OPTIMIZED_BUILD).args(packages))?;
@@ -124,7 +127,7 @@ impl WorkTree {
 
     /// From now on, starts from the build that `other` has kept. That build must be of the same
     /// `tree`, apart from the students' crates.
-    pub fn adopt_build(&mut self, other: &WorkTree, tree: &Tree) -> Result<(), String> {
+    pub(crate) fn adopt_build(&mut self, other: &WorkTree, tree: &Tree) -> Result<(), String> {
         remove(&self.kept_build)?;
         self.kept_build = other.kept_build.clone();
         remove(&self.tree)?;
@@ -225,7 +228,7 @@ impl WorkTree {
     }
 
     /// Compiles the runner that make starts.
-    pub fn build_runner(&self) -> Result<(), String> {
+    pub(crate) fn build_runner(&self) -> Result<(), String> {
         self.succeed(self.command("make").arg("list"))
     }
 

@@ -7,7 +7,7 @@
 #![no_main]
 
 // labgob's own tests count allocations in the same way.
-#[path = "../../labgob/tests/properties/allocation.rs"]
+#[path = "../../../labgob/tests/properties/allocation.rs"]
 mod allocation;
 
 use std::collections::{BTreeMap, HashMap, VecDeque};

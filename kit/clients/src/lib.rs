@@ -57,6 +57,7 @@
 //! whole history is linearizable: some order, in which each operation takes effect between its call
 //! and its return, explains every value that was read.
 
+#![cfg_attr(clippy, warn(unreachable_pub))]
 #![forbid(unsafe_code)]
 
 mod appends;

@@ -44,11 +44,6 @@ impl Group {
         }
     }
 
-    /// Sets the faults for the client's later calls to this server.
-    pub fn set_client_link(&self, links: &ClientLinks, server: usize, faults: LinkFaults) {
-        self.network().set_link(&links.ends[server], faults);
-    }
-
     /// Sets the faults for the client's later calls to all servers.
     pub fn set_client_links(&self, links: &ClientLinks, faults: &LinkFaults) {
         links.ends.iter().for_each(|end| self.network().set_link(end, faults.clone()));

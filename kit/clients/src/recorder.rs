@@ -103,7 +103,7 @@ impl<M: Model> Recorder<M> {
     }
 
     /// The call that has been pending longest.
-    pub fn oldest_pending(&self) -> Option<&Call<M::Request>> {
+    pub(crate) fn oldest_pending(&self) -> Option<&Call<M::Request>> {
         self.pending.values().next()
     }
 

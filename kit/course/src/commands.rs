@@ -106,7 +106,7 @@ pub const COMMANDS: &[Command] = &[
 ];
 
 /// Stands for each of MIT's own targets that the edition has, such as `raft1`.
-pub const MITS_TARGET: Command = target("mit", Lab, "runs").refusing("replays");
+pub(crate) const MITS_TARGET: Command = target("mit", Lab, "runs").refusing("replays");
 
 const fn command(name: &'static str, program: Program, groups: &'static str) -> Command {
     Command {

@@ -148,12 +148,12 @@ pub(crate) mod two_lists {
         note_ids: Vec<Note>,
     }
 
-    pub fn serialize<S: Serializer>(notes: &[Note], to: S) -> Result<S::Ok, S::Error> {
+    pub(crate) fn serialize<S: Serializer>(notes: &[Note], to: S) -> Result<S::Ok, S::Error> {
         let texts = notes.iter().map(|note| note.text.clone()).collect();
         Lists { notes: texts, note_ids: notes.to_vec() }.serialize(to)
     }
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<Note>, D::Error> {
+    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<Note>, D::Error> {
         let Lists { notes, note_ids } = Lists::deserialize(from)?;
         if notes.len() != note_ids.len() {
             return Ok(notes.into_iter().map(legacy::note).collect());

@@ -29,13 +29,13 @@ struct Reported<R, F> {
     failed_at: Option<F>,
 }
 
-pub fn serialize<S: Serializer>(run: &Run, to: S) -> Result<S::Ok, S::Error> {
+pub(crate) fn serialize<S: Serializer>(run: &Run, to: S) -> Result<S::Ok, S::Error> {
     let report = Some(run.report.clone());
     let failed_at = run.failed_at.as_ref();
     Reported { version: VERSION, run, report, failed_at }.serialize(to)
 }
 
-pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Run, D::Error> {
+pub(crate) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Run, D::Error> {
     let value = serde_json::Value::deserialize(from)?;
     let version = &value["version"];
     if !version.is_null() && version.as_u64().is_none_or(|version| version > VERSION) {

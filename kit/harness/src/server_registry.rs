@@ -105,7 +105,7 @@ impl<S: Clone> ServerRegistry<S> {
     /// Ends the server's present incarnation: nothing that it reports or does later counts. Returns
     /// the server's handle, if it was up.
     #[must_use = "the server must be killed"]
-    pub fn end_incarnation(&mut self, server: usize) -> Option<S> {
+    pub(crate) fn end_incarnation(&mut self, server: usize) -> Option<S> {
         let entry = &mut self.servers[server];
         entry.incarnation += 1;
         entry.known_term = 0;
@@ -114,7 +114,7 @@ impl<S: Clone> ServerRegistry<S> {
 
     /// Records that the server is up. `running` is the handle of its present incarnation, and
     /// `term` the term that it found on its disk.
-    pub fn begin_incarnation(&mut self, server: usize, running: S, term: u64) {
+    pub(crate) fn begin_incarnation(&mut self, server: usize, running: S, term: u64) {
         let entry = &mut self.servers[server];
         entry.running = Some(running);
         entry.known_term = term;
@@ -171,7 +171,7 @@ impl<S: Clone> ServerRegistry<S> {
     /// its messages told others a term. `term` is the latest such term, or 0. (Later checks show
     /// whether the server saved everything. A server that saved nothing is reported here, because
     /// the resulting failures are harder to understand.)
-    pub fn check_disk(
+    pub(crate) fn check_disk(
         &self,
         server: usize,
         term: u64,
@@ -192,7 +192,7 @@ impl<S: Clone> ServerRegistry<S> {
     }
 
     /// The last recorded role and term of the server: "leads term 4".
-    pub fn role_and_term(&self, server: usize) -> String {
+    pub(crate) fn role_and_term(&self, server: usize) -> String {
         let last = self.servers[server].last;
         let role = match (self.is_up(server), last.leads) {
             (false, _) => "down,",

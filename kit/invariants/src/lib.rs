@@ -34,6 +34,7 @@
 //! all of these for a whole test. [`NeedlessElections`] counts elections that break no rule but may
 //! explain a failure.
 
+#![cfg_attr(clippy, warn(unreachable_pub))]
 #![forbid(unsafe_code)]
 
 mod broken;

@@ -4,6 +4,8 @@
 //! Most modules have a `unix.rs`, which documents each function, and a `windows.rs`, which says
 //! only what is different there.
 
+#![cfg_attr(clippy, warn(unreachable_pub))]
+
 pub mod files;
 pub mod lock;
 pub mod process;

@@ -37,7 +37,7 @@ pub(crate) struct Frugal<Value> {
 
 impl<Value: Clone + Ord> Frugal<Value> {
     /// Leaves only the first of each group of twins on the timeline.
-    pub fn new(twins: Vec<Vec<usize>>, timeline: &mut Timeline) -> Self {
+    pub(crate) fn new(twins: Vec<Vec<usize>>, timeline: &mut Timeline) -> Self {
         let count = timeline.times.len();
         let mut next_twins = vec![None; count];
         for mut group in twins {
@@ -57,14 +57,14 @@ impl<Value: Clone + Ord> Frugal<Value> {
     }
 
     /// Notes that an operation was placed, which makes its next twin a candidate.
-    pub fn place(&mut self, operation: usize, timeline: &mut Timeline) {
+    pub(crate) fn place(&mut self, operation: usize, timeline: &mut Timeline) {
         self.toggle(operation, timeline);
         if let Some(twin) = self.next_twins[operation] {
             timeline.put_back(twin);
         }
     }
 
-    pub fn undo(&mut self, operation: usize, timeline: &mut Timeline) {
+    pub(crate) fn undo(&mut self, operation: usize, timeline: &mut Timeline) {
         self.toggle(operation, timeline);
         if let Some(twin) = self.next_twins[operation] {
             timeline.remove(twin);
@@ -79,16 +79,16 @@ impl<Value: Clone + Ord> Frugal<Value> {
         placed[operation / 64] ^= 1 << (operation % 64);
     }
 
-    pub fn dead_end_count(&self) -> usize {
+    pub(crate) fn dead_end_count(&self) -> usize {
         self.dead_end_count
     }
 
-    pub fn is_known_dead_end(&self, value: &Value) -> bool {
+    pub(crate) fn is_known_dead_end(&self, value: &Value) -> bool {
         let known = self.dead_ends.get(&self.placed_returned).and_then(|it| it.get(value));
         known.is_some_and(|sets| sets.iter().any(|set| is_subset(set, &self.placed_pending)))
     }
 
-    pub fn remember_dead_end(&mut self, value: &Value) {
+    pub(crate) fn remember_dead_end(&mut self, value: &Value) {
         let by_value = self.dead_ends.entry(self.placed_returned.clone()).or_default();
         let sets = by_value.entry(value.clone()).or_default();
         self.dead_end_count -= sets.len();

@@ -14,7 +14,7 @@ pub(crate) struct IndexSet {
 
 impl IndexSet {
     /// Creates an empty set for numbers below `bound`.
-    pub fn new(bound: usize) -> IndexSet {
+    pub(crate) fn new(bound: usize) -> IndexSet {
         let mut levels = Vec::new();
         let mut count = bound;
         loop {
@@ -26,14 +26,14 @@ impl IndexSet {
         }
     }
 
-    pub fn insert(&mut self, mut number: usize) {
+    pub(crate) fn insert(&mut self, mut number: usize) {
         for level in &mut self.levels {
             level[number / WORD_BITS] |= 1 << (number % WORD_BITS);
             number /= WORD_BITS;
         }
     }
 
-    pub fn remove(&mut self, mut number: usize) {
+    pub(crate) fn remove(&mut self, mut number: usize) {
         for level in &mut self.levels {
             let word = &mut level[number / WORD_BITS];
             *word &= !(1 << (number % WORD_BITS));
@@ -44,19 +44,19 @@ impl IndexSet {
         }
     }
 
-    pub fn contains(&self, number: usize) -> bool {
+    pub(crate) fn contains(&self, number: usize) -> bool {
         self.levels[0][number / WORD_BITS] & (1 << (number % WORD_BITS)) != 0
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.levels.last().is_none_or(|top| top[0] == 0)
     }
 
-    pub fn first(&self) -> Option<usize> {
+    pub(crate) fn first(&self) -> Option<usize> {
         self.next_from(0)
     }
 
-    pub fn last(&self) -> Option<usize> {
+    pub(crate) fn last(&self) -> Option<usize> {
         (!self.is_empty()).then(|| {
             self.levels.iter().rev().fold(0, |word, level| {
                 word * WORD_BITS + (WORD_BITS - 1 - level[word].leading_zeros() as usize)
@@ -65,7 +65,7 @@ impl IndexSet {
     }
 
     /// Returns the smallest member that is at least `number`.
-    pub fn next_from(&self, number: usize) -> Option<usize> {
+    pub(crate) fn next_from(&self, number: usize) -> Option<usize> {
         let mut from = number;
         for (height, level) in self.levels.iter().enumerate() {
             let word = level.get(from / WORD_BITS)? & (u64::MAX << (from % WORD_BITS));
@@ -83,12 +83,12 @@ impl IndexSet {
     }
 
     /// Whether the set has a member in this range.
-    pub fn has_member_in(&self, range: Range<usize>) -> bool {
+    pub(crate) fn has_member_in(&self, range: Range<usize>) -> bool {
         self.next_from(range.start).is_some_and(|found| found < range.end)
     }
 
     /// Whether all members are in this range.
-    pub fn is_subset_of_range(&self, range: Range<usize>) -> bool {
+    pub(crate) fn is_subset_of_range(&self, range: Range<usize>) -> bool {
         self.first().is_none_or(|first| first >= range.start)
             && self.last().is_none_or(|last| last < range.end)
     }

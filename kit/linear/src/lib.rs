@@ -59,6 +59,7 @@
 //!
 //! The crate starts no threads, reads no clock and draws no random numbers.
 
+#![cfg_attr(clippy, warn(unreachable_pub))]
 #![forbid(unsafe_code)]
 #![warn(missing_docs)]
 

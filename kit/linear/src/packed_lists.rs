@@ -10,13 +10,13 @@ pub(crate) struct PackedLists<T> {
 impl<T: Copy> PackedLists<T> {
     /// Creates the lists from pairs of a number and an item of its list. The items keep their
     /// order.
-    pub fn new(bound: usize, mut pairs: Vec<(u32, T)>) -> PackedLists<T> {
+    pub(crate) fn new(bound: usize, mut pairs: Vec<(u32, T)>) -> PackedLists<T> {
         pairs.sort_by_key(|&(owner, _)| owner);
         let starts = count_smaller(bound, pairs.iter().map(|&(owner, _)| owner));
         PackedLists { starts, items: pairs.into_iter().map(|(_, item)| item).collect() }
     }
 
-    pub fn list(&self, owner: u32) -> &[T] {
+    pub(crate) fn list(&self, owner: u32) -> &[T] {
         let owner = owner as usize;
         &self.items[self.starts[owner] as usize..self.starts[owner + 1] as usize]
     }

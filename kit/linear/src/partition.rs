@@ -57,7 +57,7 @@ pub(crate) struct OrderingProblem<S> {
 
 impl<S: SearchState> OrderingProblem<S> {
     /// Creates the question about all operations of a partition.
-    pub fn for_partition<P: Partition<State = S>>(partition: &P, prunes: bool) -> Self {
+    pub(crate) fn for_partition<P: Partition<State = S>>(partition: &P, prunes: bool) -> Self {
         let operations = 0..partition.len();
         OrderingProblem::for_operations(
             partition,
@@ -67,7 +67,7 @@ impl<S: SearchState> OrderingProblem<S> {
     }
 
     /// Creates a question about some operations of a partition, each with its times.
-    pub fn for_operations<P: Partition<State = S>>(
+    pub(crate) fn for_operations<P: Partition<State = S>>(
         partition: &P,
         operations: impl Iterator<Item = (usize, Interval)>,
         prunes: bool,
@@ -77,17 +77,17 @@ impl<S: SearchState> OrderingProblem<S> {
     }
 
     /// Returns the operations that could have made each value, if the values determine them.
-    pub fn writers(&self) -> Option<Writers> {
+    pub(crate) fn writers(&self) -> Option<Writers> {
         self.state.writers(&self.times)
     }
 
     /// Decides without a search if every value has one writer.
-    pub fn decide_without_search(&self) -> Option<Decision> {
+    pub(crate) fn decide_without_search(&self) -> Option<Decision> {
         sole_writers::decide(&self.times, &self.writers()?)
     }
 
     /// Starts a search for an order. If `is_exact` is true, it remembers dead ends in full.
-    pub fn search(self, is_exact: bool) -> Search<S> {
+    pub(crate) fn search(self, is_exact: bool) -> Search<S> {
         Search::new(self.state, self.times, is_exact)
     }
 }

@@ -108,7 +108,7 @@ pub(crate) static INTEGER_SEMANTICS: ValueSemantics =
 impl ValueSemantics {
     /// Whether an operation is a read that returned without reporting its value.
     #[inline]
-    pub fn is_read_without_value(&self, timed: &Timed<Operation>) -> bool {
+    pub(crate) fn is_read_without_value(&self, timed: &Timed<Operation>) -> bool {
         self.none_is_unknown && timed.returned.is_some() && timed.operation == Operation::Read(None)
     }
 }

@@ -57,7 +57,7 @@ struct Move {
 
 impl<S: SearchState> Search<S> {
     /// Starts a search with nothing placed. If `is_exact` is true, it remembers dead ends in full.
-    pub fn new(mut state: S, times: Vec<Interval>, is_exact: bool) -> Search<S> {
+    pub(crate) fn new(mut state: S, times: Vec<Interval>, is_exact: bool) -> Search<S> {
         state.begin(&times);
         let mut timeline = Timeline::new(times);
         for operation in 0..timeline.times.len() {
@@ -82,14 +82,14 @@ impl<S: SearchState> Search<S> {
 
     /// Makes a new search frugal, if its state allows that. It then finds an order whenever there
     /// is one, but its longest order may be shorter.
-    pub fn frugal(mut self) -> Search<S> {
+    pub(crate) fn frugal(mut self) -> Search<S> {
         let twins = self.state.become_frugal();
         self.frugal = twins.map(|twins| Frugal::new(twins, &mut self.timeline));
         self
     }
 
     /// Returns the number of remembered dead ends.
-    pub fn dead_end_count(&self) -> usize {
+    pub(crate) fn dead_end_count(&self) -> usize {
         match &self.frugal {
             Some(frugal) => frugal.dead_end_count(),
             None => self.hashed_dead_ends.len() + self.exact_dead_ends.len(),
@@ -98,7 +98,7 @@ impl<S: SearchState> Search<S> {
 
     /// Searches until there is a result, or until the total number of steps reaches `until`.
     /// Remembers up to `memory` dead ends.
-    pub fn run(&mut self, until: u64, memory: usize) -> SearchStatus {
+    pub(crate) fn run(&mut self, until: u64, memory: usize) -> SearchStatus {
         loop {
             if self.timeline.first_to_return().is_none() {
                 return SearchStatus::Linearized;
@@ -120,13 +120,13 @@ impl<S: SearchState> Search<S> {
     }
 
     /// Returns the longest order found.
-    pub fn longest_order(&mut self) -> Vec<usize> {
+    pub(crate) fn longest_order(&mut self) -> Vec<usize> {
         self.update_longest();
         self.longest_order.clone()
     }
 
     /// Places these operations first. The search never undoes them.
-    pub fn place_prefix(&mut self, order: &[usize]) {
+    pub(crate) fn place_prefix(&mut self, order: &[usize]) {
         for &operation in order {
             let next = Move { operation, is_greedy: true };
             if self.state.can_place(operation) == Placement::No || !self.place(next) {

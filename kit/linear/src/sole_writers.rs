@@ -49,17 +49,17 @@ pub(crate) enum Writer {
 
 impl Writer {
     /// Returns the writer for an operation that works with any previous value.
-    pub fn single(operation: u32) -> Writer {
+    pub(crate) fn single(operation: u32) -> Writer {
         Writer::One { operation, from: None }
     }
 
     /// Adds another possible writer.
-    pub fn add(&mut self, other: Writer) {
+    pub(crate) fn add(&mut self, other: Writer) {
         *self = if *self == Writer::Nobody { other } else { Writer::Several };
     }
 
     /// Restricts the writer to making the value from this one.
-    pub fn requiring(self, value: u32) -> Writer {
+    pub(crate) fn requiring(self, value: u32) -> Writer {
         match self {
             Writer::One { operation, .. } => Writer::One { operation, from: Some(value) },
             other => other,
@@ -79,7 +79,7 @@ pub(crate) struct Writers {
 impl Writers {
     /// Creates the writers before any operation is added. `start` is the value that exists at the
     /// start.
-    pub fn new(values: usize, start: Option<u32>, operations: usize) -> Writers {
+    pub(crate) fn new(values: usize, start: Option<u32>, operations: usize) -> Writers {
         let mut by_value = vec![Writer::Nobody; values];
         if let Some(start) = start {
             by_value[start as usize] = Writer::Start;

@@ -17,10 +17,10 @@ pub(crate) struct Interval {
 
 impl Interval {
     /// The times of an operation that may take effect at any time or never.
-    pub const UNCONSTRAINED: Interval = Interval { call: 0, returned: NEVER };
+    pub(crate) const UNCONSTRAINED: Interval = Interval { call: 0, returned: NEVER };
 
     /// Converts times to nanoseconds.
-    pub fn new(call: Duration, returned: Option<Duration>) -> Interval {
+    pub(crate) fn new(call: Duration, returned: Option<Duration>) -> Interval {
         // 64 bits of nanoseconds cover 584 years. A later return counts as the last moment before
         // [`NEVER`].
         let nanoseconds =
@@ -28,13 +28,13 @@ impl Interval {
         Interval { call: nanoseconds(call), returned: returned.map_or(NEVER, nanoseconds) }
     }
 
-    pub fn is_pending(self) -> bool {
+    pub(crate) fn is_pending(self) -> bool {
         self.returned == NEVER
     }
 
     /// Returns the times as known at a moment. An operation that had not returned by then is
     /// pending.
-    pub fn as_known_at(self, moment: u64) -> Interval {
+    pub(crate) fn as_known_at(self, moment: u64) -> Interval {
         Interval { returned: if self.returned > moment { NEVER } else { self.returned }, ..self }
     }
 }
@@ -48,7 +48,7 @@ pub(crate) struct Timeline {
 
 impl Timeline {
     /// Creates a timeline on which no operation is placed.
-    pub fn new(times: Vec<Interval>) -> Timeline {
+    pub(crate) fn new(times: Vec<Interval>) -> Timeline {
         let by_call = SortedOperations::new(&times, |times| times.call);
         let by_return = SortedOperations::new(&times, |times| times.returned);
         Timeline { times, by_call, by_return }
@@ -56,30 +56,30 @@ impl Timeline {
 
     /// Returns the unplaced operation that returned first. It must be placed before all operations
     /// that were called after its return.
-    pub fn first_to_return(&self) -> Option<usize> {
+    pub(crate) fn first_to_return(&self) -> Option<usize> {
         self.by_return.unplaced().next().filter(|&operation| !self.times[operation].is_pending())
     }
 
     /// Returns the operations that may be placed next, in the order of their calls. They were
     /// called before any unplaced operation had returned.
-    pub fn candidates(&self) -> impl Iterator<Item = usize> {
+    pub(crate) fn candidates(&self) -> impl Iterator<Item = usize> {
         let first = self.by_return.unplaced().next();
         let deadline = first.map_or(NEVER, |first| self.times[first].returned);
         self.by_call.unplaced().take_while(move |&operation| self.times[operation].call <= deadline)
     }
 
     /// Returns the rank of an operation by its return, from 1.
-    pub fn deadline_rank(&self, operation: usize) -> u32 {
+    pub(crate) fn deadline_rank(&self, operation: usize) -> u32 {
         self.by_return.ranks[operation] + 1
     }
 
     /// Removes an operation, because it is placed or never will be.
-    pub fn remove(&mut self, operation: usize) {
+    pub(crate) fn remove(&mut self, operation: usize) {
         self.by_call.remove(operation);
         self.by_return.remove(operation);
     }
 
-    pub fn put_back(&mut self, operation: usize) {
+    pub(crate) fn put_back(&mut self, operation: usize) {
         self.by_call.put_back(operation);
         self.by_return.put_back(operation);
     }

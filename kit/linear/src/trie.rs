@@ -17,7 +17,7 @@ pub(crate) struct Position {
 
 impl Position {
     /// The position of the empty string.
-    pub const ROOT: Position = Position { segment: 0, length: 0 };
+    pub(crate) const ROOT: Position = Position { segment: 0, length: 0 };
 }
 
 /// A piece of a string that all positions in the segment share.
@@ -56,12 +56,12 @@ pub(crate) struct Overlap {
 
 impl Trie {
     /// Creates a trie that contains only the empty string.
-    pub fn new() -> Trie {
+    pub(crate) fn new() -> Trie {
         Trie { segments: vec![Segment::new(Position::ROOT, &[])] }
     }
 
     /// Adds `text` and returns its position.
-    pub fn insert(&mut self, text: &[u8]) -> Position {
+    pub(crate) fn insert(&mut self, text: &[u8]) -> Position {
         let (end, left_over) = self.longest_match(text);
         if left_over.is_empty() {
             return end;
@@ -77,13 +77,13 @@ impl Trie {
     }
 
     /// Returns the position of `text`, if the trie contains it or a string that begins with it.
-    pub fn find(&self, text: &[u8]) -> Option<Position> {
+    pub(crate) fn find(&self, text: &[u8]) -> Option<Position> {
         let (end, left_over) = self.longest_match(text);
         left_over.is_empty().then_some(end)
     }
 
     /// Returns the string at a position.
-    pub fn text(&self, position: Position) -> Vec<u8> {
+    pub(crate) fn text(&self, position: Position) -> Vec<u8> {
         let mut pieces = Vec::new();
         let mut end = position;
         loop {
@@ -98,13 +98,18 @@ impl Trie {
     }
 
     /// Returns the branches of a segment, in the order of their positions.
-    pub fn branches(&self, segment: u32) -> &[Branch] {
+    pub(crate) fn branches(&self, segment: u32) -> &[Branch] {
         &self.segments[segment as usize].branches
     }
 
     /// Calls `each` with every piece below `from` that matches the beginning of a string in
     /// `texts`, or continues such a piece.
-    pub fn for_each_overlap(&self, from: Position, texts: &Trie, mut each: impl FnMut(Overlap)) {
+    pub(crate) fn for_each_overlap(
+        &self,
+        from: Position,
+        texts: &Trie,
+        mut each: impl FnMut(Overlap),
+    ) {
         let mut open = vec![(from, Position::ROOT)];
         while let Some((value, text)) = open.pop() {
             let (ours, theirs) = (self.bytes_after(value), texts.bytes_after(text));

@@ -47,11 +47,16 @@ mod numbers {
     #[derive(PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
     struct Number(usize);
 
-    pub fn serialize<S: Serializer>(ids: &BTreeSet<ServerId>, to: S) -> Result<S::Ok, S::Error> {
+    pub(super) fn serialize<S: Serializer>(
+        ids: &BTreeSet<ServerId>,
+        to: S,
+    ) -> Result<S::Ok, S::Error> {
         to.collect_seq(ids.iter().map(|id| Number(id.0)))
     }
 
-    pub fn deserialize<'d, D: Deserializer<'d>>(from: D) -> Result<BTreeSet<ServerId>, D::Error> {
+    pub(super) fn deserialize<'d, D: Deserializer<'d>>(
+        from: D,
+    ) -> Result<BTreeSet<ServerId>, D::Error> {
         Ok(BTreeSet::<Number>::deserialize(from)?.iter().map(|it| ServerId(it.0)).collect())
     }
 }

@@ -10,6 +10,7 @@
 //! stores what they save. A [`Config`] describes the cluster, and a [`service::Service`] contains
 //! what differs between the editions.
 
+#![cfg_attr(clippy, warn(unreachable_pub))]
 #![forbid(unsafe_code)]
 #![cfg_attr(windows, allow(unused, reason = "the programs only say that they need WSL2"))]
 

@@ -22,7 +22,7 @@ pub fn is_source(path: &Path) -> bool {
 }
 
 /// Finds links among the sources, build scripts, and sources that are too large.
-pub fn check_files(root: &Path) -> Vec<Finding> {
+pub(crate) fn check_files(root: &Path) -> Vec<Finding> {
     let mut findings = Vec::new();
     let mut find = |file, problem| findings.push(Finding { file, line: None, problem });
     let (mut count, mut bytes, mut largest) = (0, 0, (0, PathBuf::new()));

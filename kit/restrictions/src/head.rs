@@ -11,7 +11,7 @@ const KEYWORDS: [&str; 11] =
 const QUALIFIERS: [&str; 5] = ["async", "default", "extern", "pub", "unsafe"];
 
 /// The kind of everything else, such as the call of a macro.
-pub const MACRO: &str = "macro";
+pub(crate) const MACRO: &str = "macro";
 
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Head {

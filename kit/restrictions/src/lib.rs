@@ -9,6 +9,7 @@
 //! The runner reads a solution's files ([`library`]), [`items()`] and open tasks ([`tasks_in`]) in
 //! the same way.
 
+#![cfg_attr(clippy, warn(unreachable_pub))]
 #![forbid(unsafe_code)]
 
 mod declared;

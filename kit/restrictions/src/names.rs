@@ -50,7 +50,7 @@ pub const RESTRICTED: [Restricted; 6] = [
 
 /// Returns the hidden paths that a file names, each with its line. If the file imports such a path,
 /// only the import counts. `own` contains the names that the solution declares anywhere.
-pub fn hidden_paths(file: &Scanned, own: &BTreeSet<String>) -> Vec<(usize, String)> {
+pub(crate) fn hidden_paths(file: &Scanned, own: &BTreeSet<String>) -> Vec<(usize, String)> {
     let mut found = Vec::new();
     for path in &file.paths {
         let Some((first, rest)) = path.split_first() else { continue };

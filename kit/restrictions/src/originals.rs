@@ -71,7 +71,7 @@ impl Originals {
 }
 
 /// Finds changes to the kit and the tests, which grading replaces with the originals.
-pub fn changed_originals(root: &Path) -> Vec<Finding> {
+pub(crate) fn changed_originals(root: &Path) -> Vec<Finding> {
     let mut findings = Vec::new();
     for (file, recorded) in Originals::read(root).hashes {
         let is_replaced = REPLACED_FOLDERS.iter().any(|folder| file.starts_with(folder))

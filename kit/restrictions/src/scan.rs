@@ -25,21 +25,21 @@ pub enum Scope {
 const DECLARING_WORDS: [&str; 6] = ["enum", "fn", "mod", "struct", "trait", "type"];
 
 #[derive(Debug, Clone)]
-pub struct Name {
+pub(crate) struct Name {
     pub text: String,
     pub line: usize,
 }
 
 /// Another file that the compiler reads.
 #[derive(Debug)]
-pub struct Included {
+pub(crate) struct Included {
     pub line: usize,
     /// Where the file may be, each with the folder of its submodules.
     pub places: Vec<(PathBuf, PathBuf)>,
 }
 
 #[derive(Debug, Default)]
-pub struct Scanned {
+pub(crate) struct Scanned {
     /// The paths in imports and in code. A single name in code counts only if it is called.
     pub paths: Vec<Vec<Name>>,
     /// The names that are imported, each with its path.
@@ -61,7 +61,7 @@ struct Folders {
 }
 
 /// Scans a file whose submodules are in the folder `modules`.
-pub fn scan(file: &Path, modules: &Path, stream: TokenStream, scope: Scope) -> Scanned {
+pub(crate) fn scan(file: &Path, modules: &Path, stream: TokenStream, scope: Scope) -> Scanned {
     let folder = file.parent().unwrap_or(file);
     let mut scanned = Scanned::default();
     let mut open = vec![(stream, Folders { of_modules: modules.into(), of_paths: folder.into() })];
@@ -234,7 +234,7 @@ fn path_in(attribute: TokenStream) -> Option<String> {
 }
 
 /// If code begins here that is outside the scope, returns how many tokens it has.
-pub fn skipped_length(tokens: &[TokenTree], scope: Scope) -> Option<usize> {
+pub(crate) fn skipped_length(tokens: &[TokenTree], scope: Scope) -> Option<usize> {
     let (attribute, is_inner) = match tokens {
         [sign, Group(attribute), ..] if is_punctuation(sign, '#') => (attribute, false),
         [sign, _, Group(attribute), ..] if is_punctuation(sign, '#') => (attribute, true),

@@ -29,20 +29,20 @@ pub fn tokens(text: &[u8]) -> Result<TokenStream, Unreadable> {
     text.parse::<TokenStream>().map_err(|error| Unreadable::Invalid(error.to_string()))
 }
 
-pub fn is_punctuation(token: &TokenTree, sign: char) -> bool {
+pub(crate) fn is_punctuation(token: &TokenTree, sign: char) -> bool {
     matches!(token, TokenTree::Punct(punct) if punct.as_char() == sign)
 }
 
-pub fn is_group(token: &TokenTree, delimiter: Delimiter) -> bool {
+pub(crate) fn is_group(token: &TokenTree, delimiter: Delimiter) -> bool {
     matches!(token, TokenTree::Group(group) if group.delimiter() == delimiter)
 }
 
-pub fn is_word(token: &TokenTree, words: &[&str]) -> bool {
+pub(crate) fn is_word(token: &TokenTree, words: &[&str]) -> bool {
     matches!(token, TokenTree::Ident(ident) if words.iter().any(|word| ident == word))
 }
 
 /// Returns the value of a string, or `None` for any other literal.
-pub fn string_value(literal: &Literal) -> Option<String> {
+pub(crate) fn string_value(literal: &Literal) -> Option<String> {
     let text = literal.to_string().replace("\r\n", "\n");
     let (prefix, rest) = text.split_once('"')?;
     let (inside, _) = rest.rsplit_once('"')?;

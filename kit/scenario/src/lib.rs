@@ -13,6 +13,7 @@
 //! This crate runs nothing. `hunt` generates scenarios and plays them, and `lab` shrinks and keeps
 //! them.
 
+#![cfg_attr(clippy, warn(unreachable_pub))]
 #![forbid(unsafe_code)]
 
 mod argument;

@@ -103,7 +103,7 @@ thread_local! {
 }
 
 impl Step {
-    pub fn starts_servers(&self) -> bool {
+    pub(crate) fn starts_servers(&self) -> bool {
         matches!(
             self,
             Step::Start { .. } | Step::StartWithSpares { .. } | Step::StartWithSnapshots { .. }

@@ -24,7 +24,7 @@ pub const NAME: &str = "events.jsonl";
 pub const VERSION: u32 = 1;
 
 /// The largest number of servers in a trace. A damaged file may contain any number.
-pub const MOST_SERVERS: usize = 128;
+pub(crate) const MOST_SERVERS: usize = 128;
 
 /// The length of the longest line that a reader accepts, in bytes. The kit's files of events are
 /// not larger than this, so a longer line means that the file is damaged or of another kind.

@@ -17,6 +17,7 @@
 //! These rules judge a run after its end. Unlike `invariants`, this crate is therefore never
 //! optimized.
 
+#![cfg_attr(clippy, warn(unreachable_pub))]
 #![forbid(unsafe_code)]
 
 use course::sorted;

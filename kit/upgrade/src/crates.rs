@@ -24,7 +24,7 @@ enum Stay {
     Whole(String),
 }
 
-pub fn plan(plan: &mut Plan, trial: &mut Trial) -> Result<(), Error> {
+pub(crate) fn plan(plan: &mut Plan, trial: &mut Trial) -> Result<(), Error> {
     let mut replaced = BTreeMap::new();
     let mut staying = BTreeMap::new();
     let is_handed_out = |name: &&str| plan.new.files.keys().any(|path| path.starts_with(name));
@@ -131,7 +131,7 @@ fn has_other_given_parts(plan: &Plan, name: &str) -> bool {
 }
 
 /// Returns the paths that a crate has or had in either tree.
-pub fn paths_of(plan: &Plan, name: &str) -> BTreeSet<PathBuf> {
+pub(crate) fn paths_of(plan: &Plan, name: &str) -> BTreeSet<PathBuf> {
     let old = plan.old;
     let known = old.record.hashes.keys().chain(old.first_commit.keys());
     let paths = known.chain(old.files.keys()).chain(plan.new.files.keys());
@@ -205,7 +205,7 @@ fn first_misfit<'n>(
     Ok(None)
 }
 
-pub fn with_dependencies(name: &'static str) -> BTreeSet<&'static str> {
+pub(crate) fn with_dependencies(name: &'static str) -> BTreeSet<&'static str> {
     let mut group = BTreeSet::from([name]);
     // No crate uses a later one.
     for row in edition().outline.crates.iter().rev() {

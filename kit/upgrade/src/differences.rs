@@ -11,18 +11,18 @@ use restrictions::Originals;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-pub const FOLDER: &str = ".before-upgrade/differences";
+pub(crate) const FOLDER: &str = ".before-upgrade/differences";
 
 /// Lists the files that the last upgrade has left, with their hashes. Git has neither, so a file
 /// that is missing in another clone does not count as deleted.
 const LIST: &str = ".before-upgrade/differences.txt";
 
-pub const ADVICE: &str = "The files in .before-upgrade/differences show the changes that could \
+pub(crate) const ADVICE: &str = "The files in .before-upgrade/differences show the changes that could \
     not be made.\nMake the ones that you want by hand. Then delete each of those files, so that \
     later upgrades stop reporting it.";
 
 /// Notes that a file stays old, and leaves its difference, unless the owner has dealt with that.
-pub fn name(plan: &mut Plan, trial: &Trial, path: &Path, why: &str) {
+pub(crate) fn name(plan: &mut Plan, trial: &Trial, path: &Path, why: &str) {
     let (place, text) = difference(plan, trial, path);
     let root = &plan.old.root;
     let list = Originals::parse(&fs::read_to_string(root.join(LIST)).unwrap_or_default());
@@ -44,7 +44,7 @@ pub fn name(plan: &mut Plan, trial: &Trial, path: &Path, why: &str) {
 }
 
 /// Returns the name and the text of a file with the kit's change, or else with its newer text.
-pub fn difference(plan: &Plan, trial: &Trial, path: &Path) -> (PathBuf, Vec<u8>) {
+pub(crate) fn difference(plan: &Plan, trial: &Trial, path: &Path) -> (PathBuf, Vec<u8>) {
     let named = |ending: &str| PathBuf::from(format!("{}{ending}", path.display()));
     let Some(new) = plan.new.files.get(path) else {
         return (named(".removed"), b"The newer version has removed this file.\n".into());
@@ -57,7 +57,7 @@ pub fn difference(plan: &Plan, trial: &Trial, path: &Path) -> (PathBuf, Vec<u8>)
 }
 
 /// Replaces the differences of the last upgrade.
-pub fn write(root: &Path, differences: &Tree) -> Result<(), String> {
+pub(crate) fn write(root: &Path, differences: &Tree) -> Result<(), String> {
     let folder = root.join(FOLDER);
     let _ = fs::remove_file(root.join(LIST));
     if folder.exists() {

@@ -13,23 +13,23 @@ static KNOWN: LazyLock<Vec<(PathBuf, String)>> =
     LazyLock::new(|| Originals::parse(include_str!("earlier.txt")).hashes);
 
 /// Returns one hash for the code of a crate, or `None` if these files do not include it.
-pub fn digest(name: &str, files: &Hashes) -> Option<String> {
+pub(crate) fn digest(name: &str, files: &Hashes) -> Option<String> {
     let code = files.iter().filter(|(path, _)| is_code_of(name, path));
     let lines: String = code.map(|(path, hash)| format!("{hash} {}\n", path.display())).collect();
     (!lines.is_empty()).then(|| hash(lines.replace('\\', "/").as_bytes()))
 }
 
 /// Whether a release has handed out this file, or this skeleton with no part filled in.
-pub fn is_known(path: &Path, hash: &str) -> bool {
+pub(crate) fn is_known(path: &Path, hash: &str) -> bool {
     KNOWN.iter().any(|(known_path, known_hash)| known_path == path && known_hash == hash)
 }
 
-pub fn had_step_tests(name: &str) -> bool {
+pub(crate) fn had_step_tests(name: &str) -> bool {
     KNOWN.iter().any(|(path, _)| *path == steps_root(name))
 }
 
 /// Whether a release gave its tests these points.
-pub fn had_points(points: &BTreeMap<&str, u64>) -> bool {
+pub(crate) fn had_points(points: &BTreeMap<&str, u64>) -> bool {
     let graded = points.iter().filter(|(_, points)| **points > 0);
     let lines: String = graded.map(|(test, points)| format!("{points} {test}\n")).collect();
     is_known(Path::new("points"), &hash(lines.as_bytes()))

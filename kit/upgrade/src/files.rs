@@ -8,10 +8,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Contains the kit's text of each merged file, named by its hash. The next merge starts from it.
-pub const ORIGINALS: &str = "kit/upgrade/originals";
-pub const LOCK_FILE: &str = "Cargo.lock";
-pub const MANIFEST: &str = "Cargo.toml";
-pub const TABLE: &str = "tests/course.toml";
+pub(crate) const ORIGINALS: &str = "kit/upgrade/originals";
+pub(crate) const LOCK_FILE: &str = "Cargo.lock";
+pub(crate) const MANIFEST: &str = "Cargo.toml";
+pub(crate) const TABLE: &str = "tests/course.toml";
 
 /// Up to 2026.6, an interrupted upgrade left files whose names begin like this.
 const LITTER: &str = ".staff-unfinished-";
@@ -21,7 +21,7 @@ const MAX_FILE_BYTES: u64 = 16 << 20;
 
 /// Reads the guide, the editor's settings, and what Cargo needs. Builds, Git's files, vendored
 /// crates and folders with data are left out.
-pub fn read_tree(root: &Path) -> Result<Tree, String> {
+pub(crate) fn read_tree(root: &Path) -> Result<Tree, String> {
     let vendored = Vendor::of(root).folders;
     let is_vendored = |folder: &Path| canonical(folder).is_ok_and(|it| vendored.contains(&it));
     let mut tree = Tree::new();
@@ -69,19 +69,19 @@ fn is_read(root: &Path, folder: &Path) -> bool {
         || has_package()
 }
 
-pub fn is_hidden(path: &Path) -> bool {
+pub(crate) fn is_hidden(path: &Path) -> bool {
     path.file_name().is_some_and(|name| name.to_string_lossy().starts_with('.'))
 }
 
-pub fn is_litter(path: &Path) -> bool {
+pub(crate) fn is_litter(path: &Path) -> bool {
     path.file_name().is_some_and(|name| name.to_string_lossy().starts_with(LITTER))
 }
 
-pub fn has_extension(path: &Path, extension: &str) -> bool {
+pub(crate) fn has_extension(path: &Path, extension: &str) -> bool {
     path.extension().is_some_and(|own| own == extension)
 }
 
-pub fn in_student_crate(path: &Path) -> bool {
+pub(crate) fn in_student_crate(path: &Path) -> bool {
     student_crates().iter().any(|name| path.starts_with(name))
 }
 
@@ -90,35 +90,35 @@ fn is_source_of(name: &str, path: &Path) -> bool {
 }
 
 /// The root of the module with a crate's step tests.
-pub fn steps_root(name: &str) -> PathBuf {
+pub(crate) fn steps_root(name: &str) -> PathBuf {
     format!("{name}/src/steps.rs").into()
 }
 
-pub fn is_step_test_of(name: &str, path: &Path) -> bool {
+pub(crate) fn is_step_test_of(name: &str, path: &Path) -> bool {
     let is_in_module = path == steps_root(name) || path.starts_with(format!("{name}/src/steps"));
     is_source_of(name, path) && is_in_module
 }
 
 /// Whether a path is a source of this crate other than a step test.
-pub fn is_code_of(name: &str, path: &Path) -> bool {
+pub(crate) fn is_code_of(name: &str, path: &Path) -> bool {
     is_source_of(name, path) && !is_step_test_of(name, path)
 }
 
 /// Returns the first link on the way from the root of a tree to a file.
-pub fn link_before(root: &Path, path: &Path) -> Option<PathBuf> {
+pub(crate) fn link_before(root: &Path, path: &Path) -> Option<PathBuf> {
     let inside = path.ancestors().take(path.iter().count());
     inside.map(|part| root.join(part)).find(|place| place.is_symlink())
 }
 
 /// Writes a file, and creates the folders that contain it.
-pub fn write_file(file: &Path, text: &[u8]) -> Result<(), String> {
+pub(crate) fn write_file(file: &Path, text: &[u8]) -> Result<(), String> {
     let written = fs::create_dir_all(file.with_file_name("")).and_then(|()| fs::write(file, text));
     written.map_err(about(file))
 }
 
 /// Removes a file, and the folders that it leaves empty. Cargo takes each folder in `tests` for a
 /// package.
-pub fn remove_file(file: &Path) -> Result<(), String> {
+pub(crate) fn remove_file(file: &Path) -> Result<(), String> {
     if file.exists() {
         fs::remove_file(file).map_err(about(file))?;
     }
@@ -127,17 +127,17 @@ pub fn remove_file(file: &Path) -> Result<(), String> {
 }
 
 /// Returns a function that puts this path in front of an error.
-pub fn about<E: Display>(path: &Path) -> impl Fn(E) -> String {
+pub(crate) fn about<E: Display>(path: &Path) -> impl Fn(E) -> String {
     move |error| format!("{}: {error}", path.display())
 }
 
 /// A folder that exists until this value is dropped. After a kill, the next upgrade of the same
 /// tree removes it.
-pub struct Scratch(PathBuf);
+pub(crate) struct Scratch(PathBuf);
 
 impl Scratch {
     /// The folder is next to the tree if possible, so that paths such as `../my-crate` work in it.
-    pub fn beside(tree: &Path) -> Result<Scratch, String> {
+    pub(crate) fn beside(tree: &Path) -> Result<Scratch, String> {
         let tree = canonical(tree).map_err(about(tree))?;
         let name = format!(".{}.upgrade", tree.file_name().unwrap_or_default().to_string_lossy());
         let create = |folder: PathBuf| {
@@ -148,7 +148,7 @@ impl Scratch {
         create(tree.with_file_name(&name)).or_else(|_: String| create(tree.join(&name)))
     }
 
-    pub fn path(&self) -> &Path {
+    pub(crate) fn path(&self) -> &Path {
         &self.0
     }
 }

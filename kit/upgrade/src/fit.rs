@@ -18,7 +18,7 @@ const MAX_LOSSES_SHOWN: usize = 10;
 const PULL: &str = "pull a newer version (docs/setup.md#pull-a-newer-version)";
 
 /// Refuses a folder that is not a student's tree of this edition, or that has a later version.
-pub fn check_folder(directory: &Path) -> Result<(), Error> {
+pub(crate) fn check_folder(directory: &Path) -> Result<(), Error> {
     let refuse = |why: String| Err(Error::Refused(format!("{} {why}", directory.display())));
     let read = |path| fs::read_to_string(directory.join(path));
     let (Ok(manifest), Ok(table)) = (read("Cargo.toml"), read(TABLE)) else {
@@ -57,17 +57,17 @@ fn is_clone(folder: &Path) -> bool {
     folder.join("staff/Cargo.toml").exists()
 }
 
-pub fn version_in(manifest: &str) -> String {
+pub(crate) fn version_in(manifest: &str) -> String {
     let manifest = parse(manifest.as_bytes()).unwrap_or_default();
     manifest["workspace"]["package"]["version"].as_str().unwrap_or_default().to_owned()
 }
 
-pub fn release_of(version: &str) -> Vec<u32> {
+pub(crate) fn release_of(version: &str) -> Vec<u32> {
     version.split('.').take(2).flat_map(str::parse).collect()
 }
 
 /// Refuses a handout that would add or remove the solutions, or the steps of the guide.
-pub fn check_kind(old: &OldTree, new: &Handout) -> Result<(), Error> {
+pub(crate) fn check_kind(old: &OldTree, new: &Handout) -> Result<(), Error> {
     let kind = |has_solutions, style| match (has_solutions, style) {
         (true, Some(Style::Bare)) => "a bare workspace with solutions",
         (true, _) => "a guided workspace with solutions",
@@ -88,7 +88,7 @@ pub fn check_kind(old: &OldTree, new: &Handout) -> Result<(), Error> {
 }
 
 /// Refuses an earlier commit of the tree's own version.
-pub fn check_age(plan: &mut Plan, is_forced: bool) -> Result<(), Error> {
+pub(crate) fn check_age(plan: &mut Plan, is_forced: bool) -> Result<(), Error> {
     let is_same_release = plan.old.release() == release_of(RELEASE);
     // A tree that records no origin is older than this program.
     if !is_same_release || plan.changes.is_empty() || plan.old.record.origin.is_none() {
@@ -115,7 +115,7 @@ pub fn check_age(plan: &mut Plan, is_forced: bool) -> Result<(), Error> {
 }
 
 /// Names the pages and points that the tree loses, and refuses if they may be a course's own.
-pub fn check_origin(plan: &mut Plan, is_forced: bool) -> Result<(), Error> {
+pub(crate) fn check_origin(plan: &mut Plan, is_forced: bool) -> Result<(), Error> {
     let origin = &plan.old.record.origin;
     // A tree with solutions does not belong to a class.
     let is_foreign = !plan.old.has_solutions() && *origin != plan.new.record.origin;
@@ -146,7 +146,7 @@ pub fn check_origin(plan: &mut Plan, is_forced: bool) -> Result<(), Error> {
 }
 
 /// Refuses a release that would undo changes which the staff have made in their handout.
-pub fn check_release(plan: &Plan, is_forced: bool) -> Result<(), Error> {
+pub(crate) fn check_release(plan: &Plan, is_forced: bool) -> Result<(), Error> {
     let losses: Vec<&str> = plan.notes_of(Outcome::Replaced).collect();
     if !plan.new.is_release || is_forced || losses.is_empty() {
         return Ok(());

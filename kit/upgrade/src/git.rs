@@ -38,19 +38,19 @@ fn ask(tree: &Path, arguments: &[&str]) -> Option<String> {
     String::from_utf8(answer(&mut git)?).ok()
 }
 
-pub fn commit_time(tree: &Path) -> Option<u64> {
+pub(crate) fn commit_time(tree: &Path) -> Option<u64> {
     ask_own(tree, &["log", "-1", "--format=%ct"])?.trim().parse().ok()
 }
 
 /// Whether a commit of all changes would contain this file, once it exists.
-pub fn would_commit(tree: &Path, file: &str) -> bool {
+pub(crate) fn would_commit(tree: &Path, file: &str) -> bool {
     let succeeds = |arguments: [&str; 2]| answer(git(tree).args(arguments)).is_some();
     // A tracked file never counts as ignored.
     succeeds(["rev-parse", "--git-dir"]) && !succeeds(["check-ignore", file])
 }
 
 /// Returns the files of the commit with which the tree was handed out.
-pub fn first_commit(tree: &Path) -> Option<Tree> {
+pub(crate) fn first_commit(tree: &Path) -> Option<Tree> {
     let roots = ask_own(tree, &["log", "--max-parents=0", "--format=%H %ce %s"])?;
     let mut roots = roots.lines().filter_map(|line| line.split_once(' '));
     let (commit, _) = roots.find(|(_, description)| *description == FIRST_COMMIT)?;
@@ -62,7 +62,7 @@ pub fn first_commit(tree: &Path) -> Option<Tree> {
 }
 
 /// Returns the committed version of a file that has this hash.
-pub fn version_with_hash(tree: &Path, path: &Path, wanted: &str) -> Option<Vec<u8>> {
+pub(crate) fn version_with_hash(tree: &Path, path: &Path, wanted: &str) -> Option<Vec<u8>> {
     let path = path.to_str()?;
     let commits = ask(tree, &["log", "--all", "--full-history", "--format=%H", "--", path])?;
     let names: Vec<String> = commits.lines().map(|commit| format!("{commit}:./{path}")).collect();
@@ -95,7 +95,7 @@ fn read_objects(tree: &Path, names: &[String]) -> Option<Vec<Option<Vec<u8>>>> {
 }
 
 /// Returns a text with the changes of both sides, unless they conflict.
-pub fn merge(scratch: &Scratch, own: &[u8], base: &[u8], new: &[u8]) -> Option<Vec<u8>> {
+pub(crate) fn merge(scratch: &Scratch, own: &[u8], base: &[u8], new: &[u8]) -> Option<Vec<u8>> {
     let mut git = git(scratch.path());
     git.args(["merge-file", "--stdout"]);
     for (name, text) in [("own", own), ("base", base), ("new", new)] {
@@ -107,7 +107,12 @@ pub fn merge(scratch: &Scratch, own: &[u8], base: &[u8], new: &[u8]) -> Option<V
 }
 
 /// Returns a change of a file in the form that `git apply` and `patch -p1` read.
-pub fn difference(scratch: &Scratch, path: &Path, base: &[u8], new: &[u8]) -> Option<Vec<u8>> {
+pub(crate) fn difference(
+    scratch: &Scratch,
+    path: &Path,
+    base: &[u8],
+    new: &[u8],
+) -> Option<Vec<u8>> {
     let folder = scratch.path().join(".difference");
     let mut git = git(&folder);
     git.args(["diff", "--no-index", "--no-prefix", "--no-color", "--no-ext-diff", "--"]);

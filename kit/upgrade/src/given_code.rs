@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 /// The files of a begun crate that the kit has changed, apart from its step tests.
-pub struct GivenCode {
+pub(crate) struct GivenCode {
     name: &'static str,
     /// This crate, and the begun crates that use it.
     users: Vec<&'static str>,
@@ -24,7 +24,7 @@ pub struct GivenCode {
 }
 
 impl GivenCode {
-    pub fn compare(
+    pub(crate) fn compare(
         plan: &Plan,
         trial: &Trial,
         name: &'static str,
@@ -51,7 +51,11 @@ impl GivenCode {
     }
 
     /// Takes all changes if they compile together, and otherwise each one that compiles by itself.
-    pub fn take_what_compiles(&mut self, plan: &mut Plan, trial: &mut Trial) -> Result<(), Error> {
+    pub(crate) fn take_what_compiles(
+        &mut self,
+        plan: &mut Plan,
+        trial: &mut Trial,
+    ) -> Result<(), Error> {
         if self.untried.is_empty() {
             return Ok(());
         }
@@ -132,7 +136,7 @@ impl GivenCode {
     }
 
     /// Records and reports what became of each file.
-    pub fn finish(self, plan: &mut Plan, trial: &Trial) {
+    pub(crate) fn finish(self, plan: &mut Plan, trial: &Trial) {
         let old = plan.old;
         for path in paths_of(plan, self.name) {
             if old.hashes.get(&path) == plan.new.record.hashes.get(&path) {
@@ -156,7 +160,7 @@ impl GivenCode {
 }
 
 /// Whether the kit may have changed a file since it was handed out, and the tree lacks that change.
-pub fn is_outdated(plan: &Plan, name: &str, path: &Path) -> bool {
+pub(crate) fn is_outdated(plan: &Plan, name: &str, path: &Path) -> bool {
     let new_hash = plan.new.record.hashes.get(path);
     !is_step_test_of(name, path)
         && plan.old.hashes.get(path) != new_hash

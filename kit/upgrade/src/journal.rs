@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 /// It has a numbered folder for the copies of each upgrade.
-pub const COPIES: &str = ".before-upgrade";
+pub(crate) const COPIES: &str = ".before-upgrade";
 
 const STAGE: &str = ".before-upgrade/unfinished";
 
@@ -41,7 +41,7 @@ struct Entry {
 }
 
 /// Prepares the changes. After an error, the tree is as it was.
-pub fn begin(plan: &Plan) -> Result<(), String> {
+pub(crate) fn begin(plan: &Plan) -> Result<(), String> {
     stage(plan).inspect_err(|_| clean_up(&plan.old.root))
 }
 
@@ -85,7 +85,7 @@ fn unused_folder(root: &Path) -> PathBuf {
 }
 
 /// Finishes the upgrade that has begun, and returns its report. `None` if none has begun.
-pub fn finish(root: &Path) -> Result<Option<String>, String> {
+pub(crate) fn finish(root: &Path) -> Result<Option<String>, String> {
     let file = root.join(STAGE).join(JOURNAL);
     let mut report = None;
     if let Some(journal) = read(&file)? {
@@ -136,7 +136,7 @@ fn carry_out(root: &Path, journal: Journal) -> Result<String, String> {
 }
 
 /// Removes the stage, and the folder for copies if it has none.
-pub fn clean_up(root: &Path) {
+pub(crate) fn clean_up(root: &Path) {
     let _ = remove_folder(&root.join(STAGE));
     let mut entries = fs::read_dir(root.join(COPIES)).into_iter().flatten().flatten();
     if entries.all(|entry| entry.file_name() == ".gitignore") {

@@ -11,7 +11,7 @@ use restrictions::hash;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-pub fn plan(plan: &mut Plan) -> Result<(), String> {
+pub(crate) fn plan(plan: &mut Plan) -> Result<(), String> {
     let old = plan.old;
     let scratch = Scratch::beside(&old.root)?;
     let paths: BTreeSet<&PathBuf> = plan.new.files.keys().chain(old.record.hashes.keys()).collect();

@@ -8,6 +8,7 @@
 //! Only the `journal` changes the tree, in such a way that the next run can finish an interrupted
 //! one.
 
+#![cfg_attr(clippy, warn(unreachable_pub))]
 #![forbid(unsafe_code)]
 
 mod crates;

@@ -6,11 +6,11 @@ use serde_json::Value;
 use std::fmt;
 
 #[derive(Clone)]
-pub struct Manifest(pub Vec<Section>);
+pub(crate) struct Manifest(pub Vec<Section>);
 
 /// A header with the entries below it. The first section of a file has no header.
 #[derive(Clone)]
-pub struct Section {
+pub(crate) struct Section {
     pub name: Name,
     /// The header's line, with the comments above it.
     pub header: String,
@@ -19,7 +19,7 @@ pub struct Section {
 
 /// A key with its value. The comments at the end of a file are an entry without a key.
 #[derive(Clone, PartialEq)]
-pub struct Entry {
+pub(crate) struct Entry {
     pub name: Name,
     pub comments: String,
     pub statement: String,
@@ -27,11 +27,11 @@ pub struct Entry {
 }
 
 /// A dotted name, and how often it has occurred before, as `[[bin]]` may.
-pub type Name = (String, usize);
+pub(crate) type Name = (String, usize);
 
 impl Manifest {
     /// Returns `None` if the text is not TOML.
-    pub fn parse(text: &[u8]) -> Option<Manifest> {
+    pub(crate) fn parse(text: &[u8]) -> Option<Manifest> {
         parse(text)?;
         let text = str::from_utf8(text).ok()?.trim_start_matches('\u{feff}');
         let first = Section { name: Name::default(), header: String::new(), entries: Vec::new() };
@@ -71,21 +71,21 @@ impl Manifest {
         entries.push(Entry { name, comments, statement, value: value.clone() });
     }
 
-    pub fn section(&self, name: &Name) -> Option<&Section> {
+    pub(crate) fn section(&self, name: &Name) -> Option<&Section> {
         self.0.iter().find(|section| section.name == *name)
     }
 
-    pub fn entry(&self, section: &str, key: &str) -> Option<&Entry> {
+    pub(crate) fn entry(&self, section: &str, key: &str) -> Option<&Entry> {
         self.section(&(section.into(), 0))?.entry(&(key.into(), 0))
     }
 
     /// Returns the strings of a list in `[workspace]`.
-    pub fn list(&self, key: &str) -> Option<Vec<String>> {
+    pub(crate) fn list(&self, key: &str) -> Option<Vec<String>> {
         self.entry("workspace", key)?.strings()
     }
 
     /// Changes a list in `[workspace]`, if it is there.
-    pub fn edit_list(&mut self, key: &str, edit: impl FnOnce(&mut Vec<String>)) {
+    pub(crate) fn edit_list(&mut self, key: &str, edit: impl FnOnce(&mut Vec<String>)) {
         let Some(mut strings) = self.list(key) else { return };
         edit(&mut strings);
         let entry = self.entry("workspace", key).map(|entry| entry.with_strings(&strings));
@@ -93,7 +93,7 @@ impl Manifest {
     }
 
     /// Replaces or adds an entry, if its section is there.
-    pub fn set(&mut self, section: &str, entry: Entry) {
+    pub(crate) fn set(&mut self, section: &str, entry: Entry) {
         let Some(section) = self.0.iter_mut().find(|own| own.name.0 == section) else { return };
         match section.entries.iter_mut().find(|own| own.name == entry.name) {
             Some(own) => *own = entry,
@@ -107,20 +107,20 @@ fn first_key(table: &Value) -> Option<(&str, &Value)> {
 }
 
 impl Section {
-    pub fn entry(&self, name: &Name) -> Option<&Entry> {
+    pub(crate) fn entry(&self, name: &Name) -> Option<&Entry> {
         self.entries.iter().find(|entry| entry.name == *name)
     }
 }
 
 impl Entry {
     /// Returns `None` unless the value is a list of strings.
-    pub fn strings(&self) -> Option<Vec<String>> {
+    pub(crate) fn strings(&self) -> Option<Vec<String>> {
         self.value.as_array()?.iter().map(|item| item.as_str().map(String::from)).collect()
     }
 
     /// Returns the entry with this list as its value. It stays on one line if it was on one, and
     /// otherwise keeps the comments inside the list.
-    pub fn with_strings(&self, strings: &[String]) -> Entry {
+    pub(crate) fn with_strings(&self, strings: &[String]) -> Entry {
         let value = Value::from(strings);
         if value == self.value {
             return self.clone();

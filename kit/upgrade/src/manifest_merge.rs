@@ -9,7 +9,7 @@ use std::path::Path;
 #[cfg(test)]
 mod tests;
 
-pub struct Merged {
+pub(crate) struct Merged {
     pub text: Vec<u8>,
     pub conflicts: Vec<Conflict>,
 }
@@ -17,7 +17,7 @@ pub struct Merged {
 /// An entry for which the owner and the newer version have different values, and either may have
 /// changed it. `None` is an entry that was removed.
 #[derive(Debug, PartialEq)]
-pub struct Conflict {
+pub(crate) struct Conflict {
     pub key: String,
     pub own: Option<String>,
     pub new: Option<String>,
@@ -33,7 +33,7 @@ struct Versions<'v, T> {
     new: Option<&'v T>,
 }
 
-pub fn is_merged_by_keys(path: &Path) -> bool {
+pub(crate) fn is_merged_by_keys(path: &Path) -> bool {
     let settings = [crate::Vendor::CONFIGURATION, "clippy.toml", "rustfmt.toml"];
     path.ends_with("Cargo.toml") || settings.iter().any(|name| path == Path::new(name))
 }
@@ -62,7 +62,7 @@ fn provides(own: &Entry, new: &Entry) -> bool {
 
 /// Without a base, whatever only the owner's text has counts as the owner's addition, and every
 /// other difference is a conflict. Returns `None` if a text or the result is not TOML.
-pub fn merge(own: &[u8], base: Option<&[u8]>, new: &[u8]) -> Option<Merged> {
+pub(crate) fn merge(own: &[u8], base: Option<&[u8]>, new: &[u8]) -> Option<Merged> {
     let own = Manifest::parse(own)?;
     let new = Manifest::parse(new)?;
     let base = base.and_then(Manifest::parse).unwrap_or_else(|| guessed_base(&own, &new));
@@ -78,7 +78,7 @@ pub fn merge(own: &[u8], base: Option<&[u8]>, new: &[u8]) -> Option<Merged> {
 }
 
 /// Returns the owner's text without its additions. That is the base, if the owner has only added.
-pub fn without_additions(own: &[u8], new: &[u8]) -> Option<Vec<u8>> {
+pub(crate) fn without_additions(own: &[u8], new: &[u8]) -> Option<Vec<u8>> {
     let shared = shared_entries(&Manifest::parse(own)?, &Manifest::parse(new)?, |_, _, _| true);
     Some(shared.to_string().into_bytes())
 }

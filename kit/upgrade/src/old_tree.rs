@@ -134,7 +134,7 @@ impl OldTree {
 }
 
 /// Returns the parts with tasks, in their order.
-pub fn parts() -> impl DoubleEndedIterator<Item = &'static Part> {
+pub(crate) fn parts() -> impl DoubleEndedIterator<Item = &'static Part> {
     edition().course.parts.iter().filter(|part| !part.is_beyond())
 }
 
@@ -148,6 +148,6 @@ fn first_part_of(name: &str) -> Option<&'static Part> {
     parts().find(|part| part.student_crate() == name)
 }
 
-pub fn parse(toml: &[u8]) -> Option<Value> {
+pub(crate) fn parse(toml: &[u8]) -> Option<Value> {
     toml::from_str(str::from_utf8(toml).ok()?).ok()
 }

@@ -22,7 +22,7 @@ const DEFAULT_MEMBERS: &str = "default-members";
 const DEPENDENCIES: &str = "workspace.dependencies";
 
 /// Removes the kit's former members, which a merge without a base takes for the owner's.
-pub fn remove_former_members(plan: &mut Plan) {
+pub(crate) fn remove_former_members(plan: &mut Plan) {
     let Some(mut manifest) = planned_manifest(plan) else { return };
     let is_removed = |folder: &str| {
         let change = plan.changes.get(&Path::new(folder).join(MANIFEST));
@@ -59,7 +59,7 @@ pub fn remove_former_members(plan: &mut Plan) {
 
 /// Keeps each dependency of the workspace that the kit has dropped, if a manifest of the owner
 /// inherits it.
-pub fn keep_inherited_dependencies(plan: &mut Plan) {
+pub(crate) fn keep_inherited_dependencies(plan: &mut Plan) {
     let old = plan.old;
     let Some(earlier) = Manifest::parse(old.text(MANIFEST).as_bytes()) else { return };
     let is_owners =
@@ -75,7 +75,7 @@ pub fn keep_inherited_dependencies(plan: &mut Plan) {
     }
 }
 
-pub fn restore(plan: &mut Plan, trial: &mut Trial) -> Result<(), Error> {
+pub(crate) fn restore(plan: &mut Plan, trial: &mut Trial) -> Result<(), Error> {
     if !is_early(plan.old) {
         return Ok(());
     }

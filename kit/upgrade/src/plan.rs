@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
-pub struct Plan<'t> {
+pub(crate) struct Plan<'t> {
     pub old: &'t OldTree,
     pub new: &'t Handout,
     /// Only files that will differ from the old tree's.
@@ -20,10 +20,10 @@ pub struct Plan<'t> {
     notes: Vec<(Outcome, String)>,
 }
 
-pub type Changes = BTreeMap<PathBuf, Change>;
+pub(crate) type Changes = BTreeMap<PathBuf, Change>;
 
 #[derive(Clone)]
-pub struct Change {
+pub(crate) struct Change {
     /// `None` removes the file.
     pub text: Option<Vec<u8>>,
     /// Whether the old file gets a copy.
@@ -32,7 +32,7 @@ pub struct Change {
 
 /// The labels of the report, in its order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Outcome {
+pub(crate) enum Outcome {
     Upgraded,
     Changed,
     Kept,
@@ -55,7 +55,7 @@ impl Outcome {
 }
 
 impl<'t> Plan<'t> {
-    pub fn new(old: &'t OldTree, new: &'t Handout) -> Plan<'t> {
+    pub(crate) fn new(old: &'t OldTree, new: &'t Handout) -> Plan<'t> {
         let mut record = new.record.clone();
         if old.style() == Style::Exercise {
             record.style = Some(Style::Exercise);
@@ -71,7 +71,7 @@ impl<'t> Plan<'t> {
         }
     }
 
-    pub fn set(&mut self, path: &Path, change: Change) {
+    pub(crate) fn set(&mut self, path: &Path, change: Change) {
         if change.text.as_ref() == self.old.files.get(path) {
             self.changes.remove(path);
         } else {
@@ -80,33 +80,33 @@ impl<'t> Plan<'t> {
     }
 
     /// Returns the text that a file will have.
-    pub fn file(&self, path: &Path) -> Option<&[u8]> {
+    pub(crate) fn file(&self, path: &Path) -> Option<&[u8]> {
         match self.changes.get(path) {
             Some(change) => change.text.as_deref(),
             None => self.old.files.get(path).map(Vec::as_slice),
         }
     }
 
-    pub fn note(&mut self, outcome: Outcome, text: String) {
+    pub(crate) fn note(&mut self, outcome: Outcome, text: String) {
         self.notes.push((outcome, text));
     }
 
     /// Notes that a file or a crate stays old. `why` follows the word "because".
-    pub fn could_not_update(&mut self, what: impl Display, why: &str) {
+    pub(crate) fn could_not_update(&mut self, what: impl Display, why: &str) {
         self.note(Outcome::StaysOld, format!("{what}: could not be updated, because {why}"));
     }
 
     /// Notes that a file now contains the changes of both sides.
-    pub fn note_merge(&mut self, path: &Path) {
+    pub(crate) fn note_merge(&mut self, path: &Path) {
         let note = format!("{}: now contains your changes and the newer version's", path.display());
         self.note(Outcome::Merged, note);
     }
 
-    pub fn notes_of(&self, outcome: Outcome) -> impl Iterator<Item = &str> {
+    pub(crate) fn notes_of(&self, outcome: Outcome) -> impl Iterator<Item = &str> {
         self.notes.iter().filter(move |(own, _)| *own == outcome).map(|(_, text)| text.as_str())
     }
 
-    pub fn record_as_new(&mut self, path: &Path) {
+    pub(crate) fn record_as_new(&mut self, path: &Path) {
         match self.new.record.hashes.get(path) {
             Some(hash) => self.record.hashes.insert(path.to_owned(), hash.clone()),
             None => self.record.hashes.remove(path),
@@ -114,7 +114,7 @@ impl<'t> Plan<'t> {
     }
 
     /// Makes the record describe a file of the old tree, instead of the handout's.
-    pub fn record_as_old(&mut self, path: &Path) {
+    pub(crate) fn record_as_old(&mut self, path: &Path) {
         let is_untouched = self.old.is_untouched(path) == Some(true);
         let hash = if is_untouched { self.old.hashes.get(path) } else { self.old.original(path) };
         match hash {
@@ -124,7 +124,7 @@ impl<'t> Plan<'t> {
     }
 
     /// Git never sees the kit's text of a merged file, so the tree keeps it while it is needed.
-    pub fn keep_originals_of_merged_files(&mut self) {
+    pub(crate) fn keep_originals_of_merged_files(&mut self) {
         let old = self.old;
         let new = self.new;
         for (path, text) in new.files.iter().filter(|(path, _)| *path != Path::new(LOCK_FILE)) {
@@ -142,20 +142,20 @@ impl<'t> Plan<'t> {
     }
 
     /// Keeps the kit's newer text of a file, from which the next merge starts.
-    pub fn keep_original(&mut self, path: &Path) {
+    pub(crate) fn keep_original(&mut self, path: &Path) {
         if let Some(hash) = self.new.record.hashes.get(path) {
             let change = Change { text: self.new.files.get(path).cloned(), is_copied: false };
             self.set(&Path::new(ORIGINALS).join(hash), change);
         }
     }
 
-    pub fn add_record(&mut self) {
+    pub(crate) fn add_record(&mut self) {
         let text = Some(self.record.to_text().into_bytes());
         self.set(Path::new(Record::FILE), Change { text, is_copied: false });
     }
 
     /// A change behind a link would affect files outside the tree.
-    pub fn refuse_links(&self) -> Result<(), Error> {
+    pub(crate) fn refuse_links(&self) -> Result<(), Error> {
         let Some(link) = self.changes.keys().find_map(|path| link_before(&self.old.root, path))
         else {
             return Ok(());
@@ -167,7 +167,7 @@ impl<'t> Plan<'t> {
         )))
     }
 
-    pub fn report(&self) -> String {
+    pub(crate) fn report(&self) -> String {
         let name = self.old.root.display();
         let version = course::version();
         let is_unchanged = self.changes.keys().all(|path| path == Path::new(Record::FILE));

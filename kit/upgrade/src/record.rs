@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 /// The hashes of files, by their paths in a tree.
-pub type Hashes = BTreeMap<PathBuf, String>;
+pub(crate) type Hashes = BTreeMap<PathBuf, String>;
 
 /// The facts are `None` in trees up to 2026.6.
 #[derive(Debug, Clone, Default)]
@@ -71,6 +71,6 @@ impl Record {
     }
 }
 
-pub fn hashes_of(files: &Tree) -> Hashes {
+pub(crate) fn hashes_of(files: &Tree) -> Hashes {
     Originals::of(files).hashes.into_iter().collect()
 }

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 const DECLARATION: &str = "\n#[cfg(test)]\nmod steps;\n";
 
-pub fn plan(plan: &mut Plan, trial: &mut Trial, name: &str) -> Result<(), Error> {
+pub(crate) fn plan(plan: &mut Plan, trial: &mut Trial, name: &str) -> Result<(), Error> {
     let old = plan.old;
     let root = steps_root(name);
     if !plan.new.files.contains_key(&root) || old.is_bare(name) {
@@ -59,7 +59,7 @@ fn library_of(name: &str) -> PathBuf {
 }
 
 /// Whether a crate has a module with the name of the step tests.
-pub fn are_declared(old: &OldTree, name: &str) -> bool {
+pub(crate) fn are_declared(old: &OldTree, name: &str) -> bool {
     let library = old.text(library_of(name));
     let mut code = library.lines().filter_map(|line| line.split("//").next());
     code.any(|line| line.contains("mod steps;") || line.contains("mod steps {"))

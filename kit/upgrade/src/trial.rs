@@ -15,7 +15,7 @@ use std::process::{Command, Output};
 /// The file in the copy that gets Cargo's messages.
 const MESSAGES_FILE: &str = ".cargo-messages.jsonl";
 
-pub struct Trial {
+pub(crate) struct Trial {
     scratch: Scratch,
     /// The files in the copy.
     written: Tree,
@@ -26,7 +26,7 @@ pub struct Trial {
 }
 
 /// Why a crate does not compile.
-pub struct Errors {
+pub(crate) struct Errors {
     /// The files with an error, by their paths in the tree.
     pub files: BTreeSet<PathBuf>,
     first: String,
@@ -39,7 +39,7 @@ impl fmt::Display for Errors {
 }
 
 impl Trial {
-    pub fn new(old: &OldTree) -> Result<Trial, String> {
+    pub(crate) fn new(old: &OldTree) -> Result<Trial, String> {
         let scratch = Scratch::beside(&old.root)?;
         let target = canonical(&old.root.join("target"));
         let target = target.unwrap_or_else(|_| scratch.path().join("target"));
@@ -47,12 +47,12 @@ impl Trial {
         Ok(Trial { scratch, written: Tree::new(), target, vendor, has_compiled: false })
     }
 
-    pub fn scratch(&self) -> &Scratch {
+    pub(crate) fn scratch(&self) -> &Scratch {
         &self.scratch
     }
 
     /// Refuses a plan after which Cargo cannot load the tree. Returns the lock file for that tree.
-    pub fn load(&mut self, plan: &Plan, further: &Changes) -> Result<Vec<u8>, Error> {
+    pub(crate) fn load(&mut self, plan: &Plan, further: &Changes) -> Result<Vec<u8>, Error> {
         self.write(plan, further)?;
         let output = run(&mut self.command(&["update", "--workspace", "--quiet"]))?;
         if output.status.success() {
@@ -79,7 +79,7 @@ impl Trial {
     }
 
     /// Compiles a crate as it would be with further changes.
-    pub fn check_library(
+    pub(crate) fn check_library(
         &mut self,
         plan: &Plan,
         further: &Changes,
@@ -89,7 +89,7 @@ impl Trial {
     }
 
     /// Like [`Trial::check_library`], with the crate's unit tests.
-    pub fn check_tests(
+    pub(crate) fn check_tests(
         &mut self,
         plan: &Plan,
         further: &Changes,

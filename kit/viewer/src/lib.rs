@@ -11,6 +11,7 @@
 //! - The module `words` describes an event in one line: `S4 -> S0  RequestVote t5, last entry 3
 //!   (t2)`.
 
+#![cfg_attr(clippy, warn(unreachable_pub))]
 #![forbid(unsafe_code)]
 
 mod cluster;

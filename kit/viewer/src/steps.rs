@@ -29,7 +29,7 @@ fn server(trace: &Trace, event: &Event) -> Option<usize> {
 }
 
 /// Returns the position of the event that the step at this position announces.
-pub fn announced_by(trace: &Trace, place: usize) -> Option<usize> {
+pub(crate) fn announced_by(trace: &Trace, place: usize) -> Option<usize> {
     let step = &trace.events[place];
     let (kind, server) = (kind(step)?, server(trace, step)?);
     let next = trace.events.iter().enumerate().skip(place + 1).take(ANNOUNCEMENT_WINDOW);
@@ -47,7 +47,7 @@ pub fn announced_by(trace: &Trace, place: usize) -> Option<usize> {
 }
 
 /// Whether a step has announced the event at this position.
-pub fn is_announced(trace: &Trace, place: usize) -> bool {
+pub(crate) fn is_announced(trace: &Trace, place: usize) -> bool {
     (place.saturating_sub(ANNOUNCEMENT_WINDOW)..place)
         .any(|step| announced_by(trace, step) == Some(place))
 }

@@ -12,7 +12,7 @@ pub fn seconds(time: Duration) -> String {
 }
 
 /// Returns the name of the one who acts in an event: `S2`, `client 3`, or `--` for the test.
-pub fn actor_name(event: &Event, header: &Header) -> String {
+pub(crate) fn actor_name(event: &Event, header: &Header) -> String {
     match server(event, header) {
         Some(server) => header.server_name(server),
         None => match &event.what {
@@ -81,7 +81,7 @@ pub fn parts(event: &Event, header: &Header) -> (String, &'static str, String) {
 }
 
 /// Like [`parts`], but shows the contents of a service's message, if the trace has them.
-pub fn parts_with_contents(event: &Event, trace: &Trace) -> (String, &'static str, String) {
+pub(crate) fn parts_with_contents(event: &Event, trace: &Trace) -> (String, &'static str, String) {
     let (who, verb, plain) = parts(event, &trace.header);
     let request = event.what.call().and_then(|call| trace.requests.get(&call.number));
     let what = match (&event.what, request, event.what.reply()) {
@@ -156,7 +156,7 @@ pub fn action_text(what: &EventKind) -> String {
 
 /// Describes what a server of a sharded service does with its shards. If it does the same with
 /// several shards, `all` contains them.
-pub fn shard_action_text(did: &ShardFact, all: &[usize]) -> String {
+pub(crate) fn shard_action_text(did: &ShardFact, all: &[usize]) -> String {
     let (verb, shard, when, configuration) = match did {
         ShardFact::Configured { configuration, .. } => {
             return format!("adopts configuration {configuration}");

@@ -36,7 +36,7 @@ const SOURCE_EXTENSIONS: [&str; 7] = ["css", "html", "js", "jsonl", "md", "rs", 
 const PICTURE_EXTENSIONS: [&str; 4] = ["jpg", "png", "svg", "webp"];
 
 /// Whether a file or folder may be handed out. The folder that contains it must be known.
-pub fn is_known(path: &Path, is_folder: bool) -> bool {
+pub(crate) fn is_known(path: &Path, is_folder: bool) -> bool {
     let Some(text) = path.to_str() else { return false };
     let extension = path.extension().unwrap_or_default();
     let is_file = |kinds: &[&str]| !is_folder && kinds.iter().any(|kind| extension == *kind);

@@ -10,7 +10,7 @@ use crate::files::about;
 use course::{Part, edition};
 use std::ops::Range;
 
-pub fn choose_asides(tree: &mut Tree, through: &Through) -> Result<(), String> {
+pub(crate) fn choose_asides(tree: &mut Tree, through: &Through) -> Result<(), String> {
     let parts = &edition().course.parts;
     let filled = parts.iter().filter(|part| through.filled().contains(&part.name));
     let filled: Vec<&str> = filled.map(Part::student_crate).collect();

@@ -9,15 +9,19 @@ use course::{Course, Part};
 use std::path::Path;
 
 /// The folder with the bare crates.
-pub const CRATES: &str = "staff/bare";
+pub(crate) const CRATES: &str = "staff/bare";
 
-pub const TABLE: &str = "tests/course.toml";
+pub(crate) const TABLE: &str = "tests/course.toml";
 
 /// The id of the section about the guided handout, on the page of a part.
-pub const STEPS: &str = "\n<!-- steps -->\n";
+pub(crate) const STEPS: &str = "\n<!-- steps -->\n";
 
 /// Replaces each crate in which no part is filled in, and removes the steps of its parts.
-pub fn make_bare(workspace: &Path, guided: &Tree, through: &Through) -> Result<Tree, String> {
+pub(crate) fn make_bare(
+    workspace: &Path,
+    guided: &Tree,
+    through: &Through,
+) -> Result<Tree, String> {
     let course = Course::load();
     let filled = course.parts.iter().filter(|part| through.filled().contains(&part.name));
     let filled: Vec<&str> = filled.map(Part::student_crate).collect();
@@ -30,13 +34,13 @@ pub fn make_bare(workspace: &Path, guided: &Tree, through: &Through) -> Result<T
     Ok(tree)
 }
 
-pub fn is_page_of(part: &Part, path: &Path) -> bool {
+pub(crate) fn is_page_of(part: &Part, path: &Path) -> bool {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     path.starts_with("docs") && name.starts_with(&format!("{}-", part.name.to_lowercase()))
 }
 
 /// Removes the steps of a part from the table and from its pages.
-pub fn remove_steps(tree: &mut Tree, part: &Part) {
+pub(crate) fn remove_steps(tree: &mut Tree, part: &Part) {
     for (path, text) in tree {
         if is_page_of(part, path) {
             let page = String::from_utf8_lossy(text);

@@ -34,7 +34,7 @@ pub fn foreign_paths() -> Result<Vec<String>, String> {
 }
 
 /// Removes the test programs and the graded tests that only other editions list.
-pub fn remove_foreign_tests(tree: &mut Tree) -> Result<(), String> {
+pub(crate) fn remove_foreign_tests(tree: &mut Tree) -> Result<(), String> {
     let ours = &edition().course;
     for part in all()?.iter().flat_map(|other| &other.course.parts) {
         let program = Path::new("tests").join(&part.package).join("tests").join(&part.binary);
@@ -80,7 +80,7 @@ pub fn with_names(tree: Tree) -> Result<Tree, String> {
 }
 
 /// Replaces the files with open tasks that this edition does not set.
-pub fn add_provided(tree: &mut Tree) -> Result<(), String> {
+pub(crate) fn add_provided(tree: &mut Tree) -> Result<(), String> {
     let folder = root().join(edition().own(PROVIDED));
     if edition().is_main() || !folder.exists() {
         return Ok(());

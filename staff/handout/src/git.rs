@@ -13,7 +13,7 @@ const FIRST_SUBJECT: &str = "The labs, as handed out";
 
 /// Divides files of a folder into those that Git tracks, and the others. If it tracks nothing
 /// there, the folder is not part of a clone, and all files count as tracked.
-pub fn tracked_and_not(folder: &Path, files: Vec<PathBuf>) -> (Vec<PathBuf>, Vec<PathBuf>) {
+pub(crate) fn tracked_and_not(folder: &Path, files: Vec<PathBuf>) -> (Vec<PathBuf>, Vec<PathBuf>) {
     let tracked = tracked_in(folder).unwrap_or_default();
     // Git lists a submodule or a link to a folder, but not the files in it.
     let is_tracked = |file: &PathBuf| file.ancestors().any(|path| tracked.contains(path));
@@ -21,7 +21,7 @@ pub fn tracked_and_not(folder: &Path, files: Vec<PathBuf>) -> (Vec<PathBuf>, Vec
 }
 
 /// Refuses a clone in which Git cannot tell the staff's own files from the kit's.
-pub fn check_clone(clone: &Path) -> Result<(), String> {
+pub(crate) fn check_clone(clone: &Path) -> Result<(), String> {
     match tracked_in(clone) {
         Err(why) if clone.join(".git").exists() => {
             Err(format!("a handout contains only tracked files, but Git cannot list them: {why}"))
@@ -41,7 +41,7 @@ fn answer(folder: &Path, arguments: &[&str]) -> Result<String, String> {
 }
 
 /// Makes the first commit. If that is not possible or not wanted, returns a notice that says why.
-pub fn start(tree: &Path) -> Option<String> {
+pub(crate) fn start(tree: &Path) -> Option<String> {
     if !succeeds(tree, &["--version"]) {
         return Some("Git is not installed, so the workspace is not a repository".into());
     }
@@ -87,18 +87,18 @@ fn commit(tree: &Path, subject: &str) -> Result<(), String> {
 }
 
 /// Whether a folder is a handout with a repository of its own.
-pub fn is_handed_out(tree: &Path) -> bool {
+pub(crate) fn is_handed_out(tree: &Path) -> bool {
     let record = format!("HEAD:{}", Record::FILE);
     tree.join(".git").exists() && succeeds(tree, &["cat-file", "-e", &record])
 }
 
 /// Returns the changed and the untracked files, one per line.
-pub fn uncommitted(tree: &Path) -> Result<String, String> {
+pub(crate) fn uncommitted(tree: &Path) -> Result<String, String> {
     answer(tree, &["status", "--porcelain", "--untracked-files=normal"])
 }
 
 /// Commits all changes. The user's own list of ignored files must not hide a file of the kit.
-pub fn commit_release(tree: &Path, subject: &str) -> Result<(), String> {
+pub(crate) fn commit_release(tree: &Path, subject: &str) -> Result<(), String> {
     run(tree, git(), ["add", "--all"])?;
     let files = Record::read(tree).hashes.into_keys().filter(|path| tree.join(path).exists());
     let mut add = git();

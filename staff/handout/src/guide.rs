@@ -13,7 +13,7 @@ const SCENARIO_HEADER: &str = "raftlab scenario 1";
 const REPORT_HEADING: &str = "scenario of part";
 
 /// Returns a shared page as this edition has it.
-pub fn render(path: &Path, text: &[u8]) -> Result<Vec<u8>, String> {
+pub(crate) fn render(path: &Path, text: &[u8]) -> Result<Vec<u8>, String> {
     let rendered = edition().render(&path.to_string_lossy(), &String::from_utf8_lossy(text))?;
     if !rendered.missing.is_empty() {
         let advice = "put the passage into a block, as docs/editions.md describes";
@@ -31,7 +31,7 @@ pub fn render(path: &Path, text: &[u8]) -> Result<Vec<u8>, String> {
 }
 
 /// Replaces the folder `docs`. The error names the wrong lines of all pages.
-pub fn make_guide(tree: &mut Tree) -> Result<(), String> {
+pub(crate) fn make_guide(tree: &mut Tree) -> Result<(), String> {
     let summary = tree.remove(Path::new(SUMMARY));
     let mut problems = Vec::new();
     for (path, text) in mem::take(tree) {

@@ -10,10 +10,10 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 /// Cargo takes packages by name too, and this one precedes the students' crates.
-pub const PACKAGE: &str = "in-order";
-pub const FOLDER: &str = "tests/in-order";
+pub(crate) const PACKAGE: &str = "in-order";
+pub(crate) const FOLDER: &str = "tests/in-order";
 
-pub fn add_package(tree: &mut Tree) -> Result<(), String> {
+pub(crate) fn add_package(tree: &mut Tree) -> Result<(), String> {
     let dependencies = RefCell::new(BTreeMap::new());
     let mut sources = Vec::new();
     let mut programs = String::new();

@@ -9,7 +9,7 @@ use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
 /// Whether a path is a test program of the kit, or a folder of them.
-pub fn is_test_program(path: &Path) -> bool {
+pub(crate) fn is_test_program(path: &Path) -> bool {
     let names: Vec<_> = path.iter().map(|name| name.to_string_lossy()).collect();
     match names.iter().map(AsRef::as_ref).collect::<Vec<&str>>()[..] {
         // The programs in these packages are graded, except the tests of their clusters.
@@ -20,7 +20,7 @@ pub fn is_test_program(path: &Path) -> bool {
     }
 }
 
-pub fn remove_kit_tests(tree: &mut Tree) -> Result<(), String> {
+pub(crate) fn remove_kit_tests(tree: &mut Tree) -> Result<(), String> {
     let is_rust = |path: &Path| path.extension().is_some_and(|extension| extension == "rs");
     let mut sources =
         Vec::from_iter(tree.iter_mut().filter(|(path, _)| is_in_kit(path) && is_rust(path)));
@@ -53,7 +53,7 @@ fn is_in_any(source: &Path, paths: &BTreeSet<PathBuf>) -> bool {
 }
 
 /// Returns a source without the `#[test]` functions with these names.
-pub fn without_functions(source: &str, names: &[&str]) -> Result<String, String> {
+pub(crate) fn without_functions(source: &str, names: &[&str]) -> Result<String, String> {
     let mut found = SourceScan::default();
     found.scan(source.parse().map_err(|error| format!("{error}"))?);
     let lines: Vec<&str> = source.lines().collect();

@@ -8,6 +8,7 @@
 //! that a learner can ask for. [`build`](mod@build) writes the tree, after all files have been read
 //! without an error.
 
+#![cfg_attr(clippy, warn(unreachable_pub))]
 #![forbid(unsafe_code)]
 
 mod allow_list;

@@ -32,7 +32,7 @@ pub struct Entry<'e> {
 }
 
 /// Returns the manifest of the workspace. `is_left_out` says whether a folder is left out.
-pub fn adapt_workspace_manifest(
+pub(crate) fn adapt_workspace_manifest(
     text: &str,
     is_left_out: impl Fn(&Path) -> bool,
 ) -> Result<String, String> {
@@ -61,7 +61,7 @@ pub fn adapt_workspace_manifest(
 
 /// Removes each dependency of the workspace that no package of the tree inherits, because Cargo
 /// warns about it.
-pub fn remove_unused_dependencies(tree: &mut Tree) -> Result<(), String> {
+pub(crate) fn remove_unused_dependencies(tree: &mut Tree) -> Result<(), String> {
     let manifests = tree.iter().filter(|(path, _)| path.ends_with(MANIFEST));
     let texts = manifests.map(|(_, bytes)| String::from_utf8_lossy(bytes));
     let used = BTreeSet::from_iter(texts.flat_map(|text| upgrade::inherited_dependencies(&text)));
@@ -76,7 +76,7 @@ pub fn remove_unused_dependencies(tree: &mut Tree) -> Result<(), String> {
 
 /// Returns the lines for a student's crate that count as a use of each dependency. The table
 /// `[lints.cargo]` could silence Cargo too, but its older versions warn about that table.
-pub fn use_of_all(name: &str) -> String {
+pub(crate) fn use_of_all(name: &str) -> String {
     let mut crates = dependencies(name);
     crates.retain(|dependency| *dependency != "std");
     crates.push(LEGACY_DEPENDENCY);
@@ -94,7 +94,7 @@ fn default_members() -> Vec<&'static str> {
 
 /// Returns the manifest of a package, without the dependencies of tests that are not handed out,
 /// and without those on the crates of other editions.
-pub fn adapt_package_manifest(path: &Path, text: &str) -> Result<String, String> {
+pub(crate) fn adapt_package_manifest(path: &Path, text: &str) -> Result<String, String> {
     let is_students = student_crates().iter().any(|name| path.starts_with(name));
     let foreign = foreign_paths()?;
     let is_foreign = |name: &str| foreign.iter().any(|folder| folder == name);

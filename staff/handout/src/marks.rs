@@ -27,7 +27,7 @@ use std::collections::BTreeSet;
 use std::iter;
 use std::ops::Range;
 
-pub use task_text::join_collapsing_blanks;
+pub(crate) use task_text::join_collapsing_blanks;
 
 const MISSPELT_MARK_MESSAGE: &str =
     "this looks like a mark: write `// TASK 2A: sentence` or `// FROM 2A` on a line of its own";
@@ -55,19 +55,19 @@ struct Mark<'t> {
 
 /// A source of the reference, with its marks.
 #[derive(Debug)]
-pub struct MarkedSource<'t> {
+pub(crate) struct MarkedSource<'t> {
     lines: Vec<&'t str>,
     marks: Vec<Mark<'t>>,
 }
 
 /// Returns the line of the first mark in a file, even if the mark is wrong. Lines are counted from
 /// 1.
-pub fn first_mark(text: &str) -> Option<usize> {
+pub(crate) fn first_mark(text: &str) -> Option<usize> {
     text.lines().position(reads_like_a_mark).map(|line| line + 1)
 }
 
 /// Like [`first_mark`], for a file that is not Rust. There, `## Task 2A: vote` is a heading.
-pub fn first_mark_in_non_rust(text: &str) -> Option<usize> {
+pub(crate) fn first_mark_in_non_rust(text: &str) -> Option<usize> {
     let is_shouted = |line: &str| line.contains("TASK ") || line.contains("FROM ");
     let is_mark = |line: &str| is_shouted(line) && reads_like_a_mark(line);
     text.lines().position(is_mark).map(|line| line + 1)
@@ -75,7 +75,7 @@ pub fn first_mark_in_non_rust(text: &str) -> Option<usize> {
 
 impl<'t> MarkedSource<'t> {
     /// Reads a source. The error begins with the line of the first wrong mark, counted from 1.
-    pub fn read(text: &'t str, through: &Through) -> Result<MarkedSource<'t>, String> {
+    pub(crate) fn read(text: &'t str, through: &Through) -> Result<MarkedSource<'t>, String> {
         let lines: Vec<&str> = text.lines().collect();
         let mut marks: Vec<Mark> = Vec::new();
         for at in (0..lines.len()).filter(|at| reads_like_a_mark(lines[*at])) {
@@ -98,12 +98,12 @@ impl<'t> MarkedSource<'t> {
     }
 
     /// Whether the whole file belongs to a part that is still open.
-    pub fn is_open(&self, through: &Through) -> bool {
+    pub(crate) fn is_open(&self, through: &Through) -> bool {
         self.marks.first().is_some_and(|mark| mark.own_lines.start == 0 && !mark.is_filled(through))
     }
 
     /// Returns the names of the modules that have their own files and are compiled only for tests.
-    pub fn test_modules(&self) -> Vec<&'t str> {
+    pub(crate) fn test_modules(&self) -> Vec<&'t str> {
         let is_test = |(at, _): &(usize, &str)| {
             self.lines[self.attributes_start(*at)..*at].contains(&"#[cfg(test)]")
         };
@@ -111,13 +111,13 @@ impl<'t> MarkedSource<'t> {
     }
 
     /// Returns the names of the modules that have their own files.
-    pub fn module_names(&self) -> Vec<&'t str> {
+    pub(crate) fn module_names(&self) -> Vec<&'t str> {
         self.modules().map(|(_, name)| name).collect()
     }
 
     /// Returns the source as it is handed out, without the declarations of modules that stay
     /// behind. If solutions were removed, the text still needs `rustfmt`.
-    pub fn handed_out(&self, through: &Through, left_behind: &BTreeSet<String>) -> String {
+    pub(crate) fn handed_out(&self, through: &Through, left_behind: &BTreeSet<String>) -> String {
         let mut kept: Vec<String> = Vec::new();
         let mut gone = vec![false; self.lines.len()];
         for (at, _) in self.modules().filter(|(_, name)| left_behind.contains(*name)) {
@@ -146,7 +146,7 @@ impl<'t> MarkedSource<'t> {
     }
 
     /// Returns the part that each line belongs to. The lines of marks belong to none.
-    pub fn part_of_each_line(&self) -> Vec<Option<&'t str>> {
+    pub(crate) fn part_of_each_line(&self) -> Vec<Option<&'t str>> {
         let mut parts = vec![None; self.lines.len()];
         for mark in &self.marks {
             parts[mark.own_lines.clone()].fill(None);

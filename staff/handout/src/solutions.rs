@@ -94,7 +94,7 @@ fn solved_crates(
 }
 
 /// Returns the path of a step's file in a folder of answers: `raft/2a-7.rs`.
-pub fn file_in(edition: &Edition, part: &Part, step: usize) -> PathBuf {
+pub(crate) fn file_in(edition: &Edition, part: &Part, step: usize) -> PathBuf {
     let name = edition.name_in_files(part).to_lowercase();
     Path::new(part.student_crate()).join(format!("{name}-{step}.rs"))
 }

@@ -282,7 +282,7 @@ pub fn take_sources(tree: &mut Tree) -> BTreeMap<PathBuf, String> {
 }
 
 /// Returns the file of a module that a source declares.
-pub fn file_of_module(source: &Path, name: &str) -> PathBuf {
+pub(crate) fn file_of_module(source: &Path, name: &str) -> PathBuf {
     let is_root = ["lib.rs", "main.rs", "mod.rs"].iter().any(|root| source.ends_with(root));
     let folder = if is_root { source.with_file_name("") } else { source.with_extension("") };
     folder.join(format!("{name}.rs"))
@@ -294,7 +294,7 @@ fn is_in_module(source: &Path, module: &Path) -> bool {
 }
 
 /// Removes the lines that name left-out files: members of the workspace, and makefiles.
-pub fn adapt_for_handout(path: &Path, text: &str) -> Result<String, String> {
+pub(crate) fn adapt_for_handout(path: &Path, text: &str) -> Result<String, String> {
     match path.to_str() {
         Some("Cargo.toml") => {
             let foreign = editions::foreign_paths()?;

@@ -5,16 +5,16 @@ use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 
 /// Returns the form of a text in which equal texts have equal bytes (NFC).
-pub fn composed(text: &str) -> String {
+pub(crate) fn composed(text: &str) -> String {
     text.nfc().collect()
 }
 
-pub fn are_identical(one: &str, other: &str) -> bool {
+pub(crate) fn are_identical(one: &str, other: &str) -> bool {
     one.nfc().eq(other.nfc())
 }
 
 /// Whether two names differ at most in case, in blanks, and as `Ames, Alice` and `Alice Ames` do.
-pub fn are_equivalent(one: &str, other: &str) -> bool {
+pub(crate) fn are_equivalent(one: &str, other: &str) -> bool {
     let as_spoken = |name: &str| {
         let name = lowercase(name);
         let (family, given) = name.split_once(',').unwrap_or((&name, ""));
@@ -24,24 +24,24 @@ pub fn are_equivalent(one: &str, other: &str) -> bool {
     as_spoken(one) == as_spoken(other)
 }
 
-pub fn lowercase(text: &str) -> String {
+pub(super) fn lowercase(text: &str) -> String {
     text.nfc().flat_map(char::to_lowercase).collect()
 }
 
 /// Splits a text at its blanks and its punctuation.
-pub fn words(text: &str) -> Vec<String> {
+pub(super) fn words(text: &str) -> Vec<String> {
     let text = composed(text);
     let words = text.split(|it: char| !it.is_alphanumeric() && !is_combining_mark(it));
     words.filter(|word| !word.is_empty()).map(String::from).collect()
 }
 
 /// Returns the letters and digits of a text, in lower case.
-pub fn letters(text: &str) -> String {
+pub(super) fn letters(text: &str) -> String {
     lowercase(&words(text).concat())
 }
 
 /// The marks of other scripts stay, because they may be vowels.
-pub fn without_accents(text: &str) -> String {
+pub(crate) fn without_accents(text: &str) -> String {
     let is_accent = |it: &char| ('\u{300}'..='\u{36f}').contains(it);
     text.nfd().filter(|it| !is_accent(it)).nfc().collect()
 }

@@ -11,7 +11,7 @@ use labos::lock::Access;
 use std::path::{self, Path, PathBuf};
 
 /// Returns the folder that the staff have named, or else the default one.
-pub fn find(given: Option<&Path>) -> Result<PathBuf, String> {
+pub(super) fn find(given: Option<&Path>) -> Result<PathBuf, String> {
     if let Some(out) = given {
         return Ok(out.to_owned());
     }
@@ -23,14 +23,14 @@ pub fn find(given: Option<&Path>) -> Result<PathBuf, String> {
 
 /// A command's claim to the folder. The jobs of a divided class use the folder together, because
 /// each writes only the grades of its own students. They take turns for everything before that.
-pub struct Claim {
+pub(super) struct Claim {
     _folder: FolderLock,
     turn: Option<FolderLock>,
 }
 
 impl Claim {
     /// Creates the folder if necessary, and waits for the commands that are in the way.
-    pub fn new(out: &Path, is_job: bool) -> Result<Claim, String> {
+    pub(super) fn new(out: &Path, is_job: bool) -> Result<Claim, String> {
         let access = if is_job { Access::Shared } else { Access::Exclusive };
         let folder = FolderLock::with_access(out, access)?;
         let turn = is_job.then(|| FolderLock::acquire(&out.join(".jobs"))).transpose()?;
@@ -38,13 +38,13 @@ impl Claim {
         Ok(Claim { _folder: folder, turn })
     }
 
-    pub fn end_turn(&mut self) {
+    pub(crate) fn end_turn(&mut self) {
         self.turn = None;
     }
 }
 
 /// Refuses a folder that the kit deletes, and warns of one that Cargo deletes.
-pub fn check(out: &Path) -> Result<(), String> {
+pub(super) fn check(out: &Path) -> Result<(), String> {
     let absolute = out.canonicalize().or_else(|_| path::absolute(out)).unwrap_or_default();
     let absolute = normalize(&absolute);
     let target = target_directory();

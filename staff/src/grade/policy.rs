@@ -12,7 +12,7 @@ use std::path::Path;
 
 /// How a part was graded.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
-pub struct Policy {
+pub(super) struct Policy {
     name: Kind,
     /// Tells seeds and other settings apart, but is too short to reveal a drawn seed.
     checksum: u16,
@@ -20,7 +20,7 @@ pub struct Policy {
 
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Kind {
+pub(crate) enum Kind {
     Recommended,
     Mit,
     /// The staff's own.
@@ -29,7 +29,7 @@ pub enum Kind {
 
 impl Kind {
     /// Reads a value of `RULES`.
-    pub fn named(word: &Path) -> Option<Kind> {
+    pub(crate) fn named(word: &Path) -> Option<Kind> {
         match word.to_str()? {
             "recommended" => Some(Kind::Recommended),
             "mit" => Some(Kind::Mit),
@@ -61,7 +61,7 @@ impl Kind {
 }
 
 impl Policy {
-    pub fn of(rules: &GradingRules, part: &Part) -> Policy {
+    pub(super) fn of(rules: &GradingRules, part: &Part) -> Policy {
         let (name, settings) = match &rules.recommended {
             Some(seeds) => (Kind::Recommended, format!("{:?}", seeds.get(&part.name))),
             None if rules.is_of_file => (Kind::File, rules.describe_for(part)),
@@ -92,7 +92,7 @@ impl Saved<'_> {
 
 /// Turns MIT's rules into the recommended ones, with their seeds, unless the staff or the saved
 /// grades ask for others. Refuses a command that would leave a part graded in two ways.
-pub fn settle(
+pub(super) fn settle(
     rules: &mut GradingRules,
     course: &Course,
     arguments: &Arguments,

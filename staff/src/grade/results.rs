@@ -1,16 +1,16 @@
 //! Writes the results. [`sheet`] turns verdicts into points, [`saved_grades`] stores them for each
 //! student, and [`tables`] writes the files for the whole class.
 
-pub mod class_table;
+pub(super) mod class_table;
 mod comparison;
-pub mod corrections;
-pub mod exports;
-pub mod falls;
+pub(super) mod corrections;
+pub(super) mod exports;
+pub(super) mod falls;
 mod feedback;
-pub mod formats;
-pub mod gradebook;
+pub(super) mod formats;
+pub(super) mod gradebook;
 mod imports;
-pub mod own_files;
-pub mod saved_grades;
-pub mod sheet;
-pub mod tables;
+pub(super) mod own_files;
+pub(super) mod saved_grades;
+pub(super) mod sheet;
+pub(super) mod tables;

@@ -3,7 +3,7 @@
 //! examples.
 
 pub mod recommended;
-pub mod seeds;
+pub(super) mod seeds;
 mod text;
 
 use chrono::{DateTime, FixedOffset};
@@ -94,7 +94,7 @@ impl Default for Scoring {
 
 impl Scoring {
     /// Returns the share of the points for a share of passing runs, both from 0 to 1.
-    pub fn share_of_points(&self, passing: f64) -> f64 {
+    pub(crate) fn share_of_points(&self, passing: f64) -> f64 {
         match self.above < 1.0 {
             true => ((passing - self.above) / (1.0 - self.above)).max(0.0).powf(self.power),
             false => f64::from(u8::from(passing >= 1.0)),
@@ -120,7 +120,7 @@ impl GradingRules {
     }
 
     /// The pieces of all graded parts.
-    pub fn all_pieces<'c>(&self, course: &'c Course) -> Vec<(&'c Part, GradingRules)> {
+    pub(crate) fn all_pieces<'c>(&self, course: &'c Course) -> Vec<(&'c Part, GradingRules)> {
         self.graded_parts(course).into_iter().flat_map(|part| self.pieces(course, part)).collect()
     }
 
@@ -139,7 +139,7 @@ impl GradingRules {
     }
 
     /// Refuses rules that do not fit the course, or that are impossible.
-    pub fn validated(mut self, course: &Course) -> Result<GradingRules, String> {
+    pub(crate) fn validated(mut self, course: &Course) -> Result<GradingRules, String> {
         for name in &mut self.parts {
             *name = our_name(name, course);
             if course.parts_named(name).is_empty() {
@@ -223,7 +223,7 @@ impl GradingRules {
     }
 
     /// The parts that are graded, in course order.
-    pub fn graded_parts<'c>(&self, course: &'c Course) -> Vec<&'c Part> {
+    pub(crate) fn graded_parts<'c>(&self, course: &'c Course) -> Vec<&'c Part> {
         let named: Vec<_> = self.parts.iter().flat_map(|name| course.parts_named(name)).collect();
         let is_named = |part: &&Part| named.iter().any(|it| it.name == part.name);
         course.parts.iter().filter(is_named).collect()
@@ -268,7 +268,7 @@ impl GradingRules {
 
     /// Returns a notice if `points` replaces the points of the course, because a reader of the
     /// rules may take it for a bonus.
-    pub fn replaced_points_notice(&self, course: &Course) -> Option<String> {
+    pub(crate) fn replaced_points_notice(&self, course: &Course) -> Option<String> {
         let replaced = self.graded_parts(course).into_iter().filter_map(|part| {
             let (ours, theirs) = (self.scoring_for(part).points?, f64::from(part.points()));
             let name = &part.name;
@@ -281,7 +281,7 @@ impl GradingRules {
     }
 
     /// Returns everything that decides a part's points. Saved grades have a checksum of this text.
-    pub fn describe_for(&self, part: &Part) -> String {
+    pub(crate) fn describe_for(&self, part: &Part) -> String {
         let Scoring { points, above, power, each, .. } = self.scoring_for(part);
         let batches = self.run_batches(&[part]);
         format!("{:?}", (batches, self.time_limit, points, above, power, each))
@@ -299,7 +299,7 @@ impl GradingRules {
         format!("{first}..{}", first + count).parse().ok()
     }
 
-    pub fn scoring_for(&self, part: &Part) -> Scoring {
+    pub(crate) fn scoring_for(&self, part: &Part) -> Scoring {
         self.part.get(&part.name).copied().unwrap_or(self.score)
     }
 
@@ -311,7 +311,7 @@ impl GradingRules {
 
 /// Returns our name for a part or a lab: "2A" for "PartA" and "Part 2A", "hunt-2C" for "hunt-3C".
 /// An unknown name stays as it is.
-pub fn our_name(name: &str, course: &Course) -> String {
+pub(crate) fn our_name(name: &str, course: &Course) -> String {
     let lowercase = name.trim().to_lowercase();
     let kind = ["beyond-", "hunt-"].into_iter().find(|kind| lowercase.starts_with(kind));
     let (kind, rest) = lowercase.split_at(kind.map_or(0, str::len));

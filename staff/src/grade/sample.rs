@@ -6,7 +6,7 @@ use std::io::{Cursor, Write};
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
-pub fn zip(files: &[(&str, &[u8])]) -> Vec<u8> {
+pub(super) fn zip(files: &[(&str, &[u8])]) -> Vec<u8> {
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
     for (path, text) in files {
         zip.start_file(*path, SimpleFileOptions::default()).expect("enough memory");
@@ -16,12 +16,12 @@ pub fn zip(files: &[(&str, &[u8])]) -> Vec<u8> {
 }
 
 /// Creates a tar.gz of these files, even if their paths lead out of it.
-pub fn tar_gz(files: &[(&str, &[u8])]) -> Vec<u8> {
+pub(crate) fn tar_gz(files: &[(&str, &[u8])]) -> Vec<u8> {
     raw_tar_gz(&files.iter().map(|(path, text)| (path.as_bytes(), *text)).collect::<Vec<_>>())
 }
 
 /// Creates a tar.gz of files whose paths need not be UTF-8.
-pub fn raw_tar_gz(files: &[(&[u8], &[u8])]) -> Vec<u8> {
+pub(crate) fn raw_tar_gz(files: &[(&[u8], &[u8])]) -> Vec<u8> {
     let mut tar = tar::Builder::new(GzEncoder::new(Vec::new(), Compression::fast()));
     for (path, text) in files {
         let mut header = tar::Header::new_gnu();

@@ -1,7 +1,7 @@
 //! Prepares text from a submission or its tests for a grade, which students and staff read.
 
 /// Replaces control characters, except for line breaks and tabs, with escapes such as `\u{1b}`.
-pub fn escape_control_characters(text: &str) -> String {
+pub(crate) fn escape_control_characters(text: &str) -> String {
     let escaped = |it: char| match it.is_control() && !matches!(it, '\n' | '\t') {
         true => it.escape_debug().to_string(),
         false => it.to_string(),
@@ -18,7 +18,7 @@ const REPORT_WIDTH: usize = 100;
 const REPORT_INDENT: usize = 11;
 
 /// Prepares several lines that keep their layout.
-pub fn block(text: &str) -> String {
+pub(super) fn block(text: &str) -> String {
     let text = escape_control_characters(text.trim_end());
     match text.char_indices().nth(MAX_BLOCK_CHARS) {
         Some((end, _)) => format!("{}\n... the rest is left out", &text[..end]),
@@ -27,7 +27,7 @@ pub fn block(text: &str) -> String {
 }
 
 /// Prepares the runner's report, whose lines are not wrapped yet.
-pub fn report(text: &str) -> String {
+pub(super) fn report(text: &str) -> String {
     let indent = " ".repeat(REPORT_INDENT);
     let options = textwrap::Options::new(REPORT_WIDTH)
         .subsequent_indent(&indent)
@@ -43,7 +43,7 @@ const MAX_LINE_CHARS: usize = 300;
 
 /// Returns the line of a program's output that best says why it failed: the first error with its
 /// last cause, or else the last line.
-pub fn one_line(said: &str) -> String {
+pub(super) fn one_line(said: &str) -> String {
     let lines: Vec<&str> = said.lines().map(str::trim).filter(|line| !line.is_empty()).collect();
     let error = lines.iter().find(|line| line.starts_with("error"));
     // The last line of make names only the target.
@@ -71,7 +71,7 @@ fn without_command_line(cause: &str) -> String {
 
 /// Replaces each number or range after the word "seed" or "seeds" with `#`. The value of a number
 /// must not matter. Otherwise, a submission could print many numbers and see which are masked.
-pub fn mask_seeds(text: &str) -> String {
+pub(crate) fn mask_seeds(text: &str) -> String {
     let mut masked = String::new();
     let mut rest = text;
     while let Some(at) = rest.as_bytes().windows(4).position(|it| it.eq_ignore_ascii_case(b"seed"))

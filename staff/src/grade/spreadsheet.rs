@@ -10,7 +10,7 @@ use std::fs;
 use std::path::Path;
 
 /// Without this at its start, Excel does not read a table as UTF-8.
-pub const BYTE_ORDER_MARK: &str = "\u{feff}";
+pub(crate) const BYTE_ORDER_MARK: &str = "\u{feff}";
 
 const SEPARATORS: [u8; 3] = [b'\t', b';', b','];
 
@@ -18,7 +18,7 @@ const SEPARATORS: [u8; 3] = [b'\t', b';', b','];
 const WORKBOOKS: [&[u8]; 2] = [b"PK\x03\x04", b"\xd0\xcf\x11\xe0"];
 
 #[derive(Debug, Clone, PartialEq)]
-pub struct Table {
+pub(super) struct Table {
     pub headings: Vec<String>,
     /// Each row has a cell for each heading.
     pub rows: Vec<Vec<String>>,
@@ -27,7 +27,7 @@ pub struct Table {
 
 impl Table {
     /// Prints a notice if the encoding is a guess.
-    pub fn read(file: &Path) -> Result<Table, String> {
+    pub(super) fn read(file: &Path) -> Result<Table, String> {
         let bytes = fs::read(file).map_err(about(file))?;
         let table = Table::parse(&bytes).map_err(about(file))?;
         let encoding = guess_encoding(&bytes).decode(&bytes).1;
@@ -45,7 +45,7 @@ impl Table {
         Ok(table)
     }
 
-    pub fn parse(bytes: &[u8]) -> Result<Table, String> {
+    pub(super) fn parse(bytes: &[u8]) -> Result<Table, String> {
         if WORKBOOKS.iter().any(|start| bytes.starts_with(start)) {
             return Err(String::from("this is a workbook: save it as CSV"));
         }
@@ -68,20 +68,20 @@ impl Table {
     }
 
     /// Returns the column with the first of these headings that the table has.
-    pub fn column(&self, headings: &[&str]) -> Option<usize> {
+    pub(super) fn column(&self, headings: &[&str]) -> Option<usize> {
         let position = |wanted| self.headings.iter().position(|it| letters(it) == letters(wanted));
         headings.iter().copied().find_map(position)
     }
 
     /// Returns the table with each cell that looks like a formula marked as text.
-    pub fn without_formulas(mut self) -> Table {
+    pub(crate) fn without_formulas(mut self) -> Table {
         for cell in self.headings.iter_mut().chain(self.rows.iter_mut().flatten()) {
             *cell = without_formula(cell);
         }
         self
     }
 
-    pub fn to_csv(&self) -> Result<String, String> {
+    pub(crate) fn to_csv(&self) -> Result<String, String> {
         let mut writer = csv::WriterBuilder::new().delimiter(self.separator).from_writer(vec![]);
         for row in [&self.headings].into_iter().chain(&self.rows) {
             writer.write_record(row).map_err(|error| error.to_string())?;
@@ -108,17 +108,17 @@ fn fitted(mut row: Vec<String>, width: usize) -> Result<Vec<String>, String> {
     Ok(row)
 }
 
-pub fn is_blank(row: &[String]) -> bool {
+pub(super) fn is_blank(row: &[String]) -> bool {
     row.iter().all(|cell| cell.trim().is_empty())
 }
 
 /// Returns a cell without the blanks around it. It is empty if the table lacks the column.
-pub fn cell(row: &[String], column: Option<usize>) -> &str {
+pub(super) fn cell(row: &[String], column: Option<usize>) -> &str {
     column.map_or("", |column| row[column].trim())
 }
 
 /// Reads a number with a decimal point or a decimal comma.
-pub fn number(cell: &str) -> Option<f64> {
+pub(super) fn number(cell: &str) -> Option<f64> {
     cell.trim().replace(',', ".").parse().ok().filter(|number: &f64| number.is_finite())
 }
 

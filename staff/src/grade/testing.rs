@@ -3,12 +3,12 @@
 
 mod compile_errors;
 mod compiler_output;
-pub mod evidence;
+pub(super) mod evidence;
 mod forbidden_code;
-pub mod grader;
-pub mod limits;
+pub(super) mod grader;
+pub(crate) mod limits;
 mod machine_paths;
-pub mod profile;
-pub mod records;
-pub mod restricted_handout;
-pub mod tester;
+pub(super) mod profile;
+pub(super) mod records;
+pub(super) mod restricted_handout;
+pub(super) mod tester;

@@ -1,12 +1,12 @@
 //! Reads what a class has handed in. [`class`] finds the submissions among folders and archives,
 //! and [`submission`] finds the sources in each of them.
 
-pub mod class;
+pub(super) mod class;
 mod class_export;
-pub mod files;
-pub mod gradescope;
+pub(super) mod files;
+pub(super) mod gradescope;
 mod joining;
-pub mod name_encoding;
-pub mod origin;
-pub mod submission;
-pub mod upload_names;
+pub(super) mod name_encoding;
+pub(super) mod origin;
+pub(super) mod submission;
+pub(super) mod upload_names;

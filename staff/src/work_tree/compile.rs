@@ -86,7 +86,7 @@ impl WorkTree {
 
     /// Compiles the runner. Unlike make, this leaves Cargo's messages for
     /// [`with_progress`](WorkTree::with_progress).
-    pub fn compile_runner(
+    pub(crate) fn compile_runner(
         &self,
         limits: &CompileLimits,
     ) -> Result<Result<(), BuildFailure>, String> {
@@ -143,7 +143,7 @@ impl WorkTree {
     /// Returns the files that the compiler read for a student's crate in the last call of
     /// [`compile_tests`](WorkTree::compile_tests). Grading refuses `include_str!` and `#[path]` by
     /// this list, so it is an error if the list is missing or lacks the crate's root.
-    pub fn files_compiled_for(&self, name: &str) -> Result<BTreeSet<PathBuf>, String> {
+    pub(crate) fn files_compiled_for(&self, name: &str) -> Result<BTreeSet<PathBuf>, String> {
         let messages = self.build.join(MESSAGES_FILE);
         let built = CargoArtifact::all_in(&fs::read(&messages).map_err(about(&messages))?);
         let mut read = BTreeSet::new();

@@ -14,7 +14,7 @@ const SETTING: &str = r#"RAFTLAB_TREE = { value = ".", relative = true, force = 
 
 /// Returns the text that a file has in a work tree, where the environment may set the variable,
 /// and where Cargo uses the vendored crates of this tree.
-pub fn as_written<'t>(path: &Path, text: &'t [u8]) -> Cow<'t, [u8]> {
+pub(crate) fn as_written<'t>(path: &Path, text: &'t [u8]) -> Cow<'t, [u8]> {
     if path != Path::new(Vendor::CONFIGURATION) {
         return text.into();
     }
@@ -26,6 +26,6 @@ pub fn as_written<'t>(path: &Path, text: &'t [u8]) -> Cow<'t, [u8]> {
 }
 
 /// The command must have a target directory that only its work tree uses.
-pub fn set(command: &mut Command) {
+pub(super) fn set(command: &mut Command) {
     command.env("RAFTLAB_TREE", root().join("."));
 }

@@ -33,14 +33,6 @@ impl Planter {
         Ok(Planter { reference, sources, patched, target: target.to_owned() })
     }
 
-    /// Returns a planter for the same sources in the files of another kit.
-    pub fn with_kit(&self, mut kit: Tree, target: &Path) -> Result<Planter, String> {
-        kit.retain(|path, _| !is_marked_source(path));
-        let sources = self.sources.clone();
-        let patched = WorkTree::in_folder(&target.join("course/patched"))?;
-        Ok(Planter { reference: kit, sources, patched, target: target.to_owned() })
-    }
-
     /// Returns the sources of the students' crates with these patches, applied one after the other.
     pub fn sources(&self, patches: &[&Patch]) -> Result<Tree, String> {
         self.patched.replace(&self.sources)?;
@@ -119,7 +111,7 @@ fn empty_reference_tests(sources: &mut Tree) {
 
 /// Switches off the assertions of the students' crates. The reference's own assertions would catch
 /// a planted bug before any test.
-pub fn switch_assertions_off(tree: &mut Tree) {
+pub(crate) fn switch_assertions_off(tree: &mut Tree) {
     let manifest = tree.get_mut(Path::new("Cargo.toml")).expect("the tree has no Cargo.toml");
     let mut text = String::from_utf8_lossy(manifest).into_owned();
     for &name in student_crates() {

@@ -187,7 +187,7 @@ impl Act {
     }
 
     /// Whether the act uses the folder or the application.
-    pub fn is_work(&self) -> bool {
+    pub(crate) fn is_work(&self) -> bool {
         let is_other = matches!(
             self,
             Act::Lists | Act::Maps { .. } | Act::MapsOther { .. } | Act::Reduces { .. }
@@ -199,7 +199,7 @@ impl Act {
         matches!(self, Act::Sends { .. } | Act::Gets { .. } | Act::Loses { .. })
     }
 
-    pub fn is_error(&self) -> bool {
+    pub(crate) fn is_error(&self) -> bool {
         matches!(self, Act::Panics { .. } | Act::Returns { error: Some(_) })
     }
 }

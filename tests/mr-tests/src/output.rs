@@ -6,7 +6,7 @@ use mr::{App, Folder};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-pub const OUTPUT_PREFIX: &str = "mr-out-";
+pub(crate) const OUTPUT_PREFIX: &str = "mr-out-";
 
 /// A message shows at most this many characters of a line.
 const SHOWN_CHARACTERS: usize = 110;
@@ -218,7 +218,7 @@ impl Expected {
     }
 
     /// Compares what the application gets for a key. Only stories use this.
-    pub fn compare_values(&self, key: &str, values: &[String]) -> Option<WrongValues> {
+    pub(crate) fn compare_values(&self, key: &str, values: &[String]) -> Option<WrongValues> {
         let unknown = Group::default();
         let group = self.keys.get(key).unwrap_or(&unknown);
         let copies = |all: &[String], value| all.iter().filter(|other| *other == value).count();

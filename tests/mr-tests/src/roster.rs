@@ -61,7 +61,7 @@ impl Member {
     }
 
     /// Adds an act to the journal and the log. `complete` adds the details.
-    pub fn note_with(&self, act: Act, complete: impl FnOnce(Entry) -> Entry) {
+    pub(crate) fn note_with(&self, act: Act, complete: impl FnOnce(Entry) -> Entry) {
         off_the_record(|| {
             if world::failed() {
                 return;
@@ -103,18 +103,18 @@ impl Roster {
         member
     }
 
-    pub fn set_failed(&self, job: &Arc<JobRecord>, focus: Focus) {
+    pub(crate) fn set_failed(&self, job: &Arc<JobRecord>, focus: Focus) {
         self.failed.lock().get_or_insert((job.clone(), focus));
     }
 
     /// Adds the notes on panics. A failed test gets none, because they may be of other jobs.
-    pub fn note_panics(&self) {
+    pub(crate) fn note_panics(&self) {
         let panics = self.panics.lock().clone();
         panics.into_iter().for_each(harness::note_once);
     }
 
     /// Adds to a job's journal the threads that the solution has started, and that have not ended.
-    pub fn note_running_threads(&self, job: &Arc<JobRecord>) {
+    pub(crate) fn note_running_threads(&self, job: &Arc<JobRecord>) {
         off_the_record(|| {
             let mut counts: BTreeMap<(Arc<str>, Site), usize> = BTreeMap::new();
             for thread in world::server_thread_details() {
@@ -133,7 +133,7 @@ impl Roster {
         });
     }
 
-    pub fn story_of(&self, failure: &Failure) -> Option<ToldStory> {
+    pub(crate) fn story_of(&self, failure: &Failure) -> Option<ToldStory> {
         let of_check = self.failed.lock().clone().filter(|_| failure.kind != FailureKind::Panic);
         let (job, focus) = of_check.or_else(|| {
             let member = self.member(failure.server.as_deref()?)?;

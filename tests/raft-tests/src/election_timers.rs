@@ -87,7 +87,7 @@ impl ElectionTimers {
     }
 
     /// The term of the heartbeat that began the server's current wait, if a heartbeat began it.
-    pub fn follows_in(&self, server: ServerId) -> Option<u64> {
+    pub(crate) fn follows_in(&self, server: ServerId) -> Option<u64> {
         let timers = self.lock();
         let wait = timers.servers[server.0].waits.as_ref();
         wait.filter(|wait| wait.since == Since::Heartbeat).map(|wait| wait.term)

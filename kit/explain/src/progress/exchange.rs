@@ -72,7 +72,7 @@ impl<'t> Exchange<'t> {
     }
 
     /// The reply, if it has reached the sender.
-    pub fn reply(&self) -> Option<&'t Fact> {
+    pub(super) fn reply(&self) -> Option<&'t Fact> {
         match &self.end?.what {
             EventKind::Delivered { fact, .. } => fact.as_ref(),
             _ => None,
@@ -80,49 +80,49 @@ impl<'t> Exchange<'t> {
     }
 
     /// Whether a reply has reached the sender, even one without a fact.
-    pub fn has_reply(&self) -> bool {
+    pub(super) fn has_reply(&self) -> bool {
         matches!(self.end.map(|event| &event.what), Some(EventKind::Delivered { .. }))
     }
 
-    pub fn asks_for_vote(&self) -> bool {
+    pub(crate) fn asks_for_vote(&self) -> bool {
         matches!(self.request, Fact::RequestVote { .. })
     }
 
-    pub fn is_snapshot(&self) -> bool {
+    pub(super) fn is_snapshot(&self) -> bool {
         matches!(self.request, Fact::InstallSnapshot { .. })
     }
 
-    pub fn is_useful(&self) -> bool {
+    pub(crate) fn is_useful(&self) -> bool {
         last_carried(self.request).is_some()
     }
 
-    pub fn carries(&self, index: u64) -> bool {
+    pub(super) fn carries(&self, index: u64) -> bool {
         self.previous_index() < Some(index) && last_carried(self.request) >= Some(index)
     }
 
-    pub fn is_refused(&self) -> bool {
+    pub(super) fn is_refused(&self) -> bool {
         matches!(
             self.reply(),
             Some(Fact::Appended { matched: false, .. } | Fact::Vote { granted: false, .. })
         )
     }
 
-    pub fn is_unreachable(&self) -> bool {
+    pub(crate) fn is_unreachable(&self) -> bool {
         let end = self.end.map(|event| &event.what);
         matches!(end, Some(EventKind::Failed { why: Failure::Unreachable, .. }))
     }
 
-    pub fn previous_index(&self) -> Option<u64> {
+    pub(super) fn previous_index(&self) -> Option<u64> {
         Append::of(self.request).map(|append| append.previous_index)
     }
 
     /// The last index that the reply has acknowledged to the sender.
-    pub fn acknowledged(&self) -> Option<u64> {
+    pub(super) fn acknowledged(&self) -> Option<u64> {
         self.reply().filter(|reply| reply.term() <= self.request.term() && !self.is_refused())?;
         last_carried(self.request).or(self.previous_index())
     }
 
-    pub fn fate(&self) -> Sentence {
+    pub(super) fn fate(&self) -> Sentence {
         let Some(end) = self.end else {
             return match self.arrived {
                 None => sentence!("fate-not-arrived"),

@@ -25,7 +25,7 @@ pub(super) struct History<'t> {
 }
 
 impl<'t> History<'t> {
-    pub fn of(trace: &'t Trace, all: &'t [Event], group: Range<usize>) -> History<'t> {
+    pub(super) fn of(trace: &'t Trace, all: &'t [Event], group: Range<usize>) -> History<'t> {
         let is_own = |event: &&Event| event.what.server().is_none_or(|it| group.contains(&it));
         let (earlier, events) = all.split_at(complete_from(all));
         let mut cluster = ClusterState::new(&trace.header);
@@ -49,25 +49,25 @@ impl<'t> History<'t> {
 
     /// Whether the events can tell this kind of wait. Without facts, a follower always seems to
     /// wait for a request.
-    pub fn can_tell(&self, wait: Wait) -> bool {
+    pub(crate) fn can_tell(&self, wait: Wait) -> bool {
         !self.lacks_leaders_facts || matches!(wait, Wait::Leader | Wait::Commit | Wait::Apply)
     }
 
-    pub fn now(&self) -> Duration {
+    pub(super) fn now(&self) -> Duration {
         self.events.last().map_or(Duration::ZERO, |event| event.at)
     }
 
     /// Whether events are missing before the first one.
-    pub fn follows_gap(&self) -> bool {
+    pub(crate) fn follows_gap(&self) -> bool {
         self.events[0].number > 1
     }
 
-    pub fn name(&self, server: usize) -> String {
+    pub(super) fn name(&self, server: usize) -> String {
         self.trace.header.server_name(server)
     }
 
     /// When the test last changed a server or the network.
-    pub fn last_fault(&self) -> Duration {
+    pub(crate) fn last_fault(&self) -> Duration {
         let is_fault = |event: &&Event| match event.what {
             EventKind::Started { .. }
             | EventKind::Crashed { .. }
@@ -84,45 +84,53 @@ impl<'t> History<'t> {
         open.find(|(_, kind)| *kind == Some(StepKind::AwaitAgreement)).map(|(event, _)| event)
     }
 
-    pub fn awaits_agreement(&self) -> bool {
+    pub(crate) fn awaits_agreement(&self) -> bool {
         self.open_agreement().is_some()
     }
 
     /// When the test began to wait for its last agreement, or else its last fault.
-    pub fn beginning_of_wait(&self) -> Duration {
+    pub(crate) fn beginning_of_wait(&self) -> Duration {
         self.open_agreement().map_or_else(|| self.last_fault(), |event| event.at)
     }
 
     /// Whether the test keeps two servers apart that both count as connected.
-    pub fn has_cut_links(&self, since: Duration) -> bool {
+    pub(crate) fn has_cut_links(&self, since: Duration) -> bool {
         let is_present = |server: usize| super::waits::is_present(&self.servers[server]);
         let mut later = self.exchanges.iter().filter(|it| it.sent.at > since);
         later.any(|it| it.is_unreachable() && is_present(it.from) && is_present(it.to))
     }
 
     /// The requests with which a server has led another one in a term.
-    pub fn requests(&self, leader: usize, follower: usize, term: u64) -> Vec<&Exchange<'t>> {
+    pub(super) fn requests(&self, leader: usize, follower: usize, term: u64) -> Vec<&Exchange<'t>> {
         let between = self.exchanges.iter().filter(|it| it.from == leader && it.to == follower);
         between.filter(|it| it.request.term() == term && !it.asks_for_vote()).collect()
     }
 
     /// The last event of a server that is of the wanted kind.
-    pub fn last_of(&self, server: usize, is_wanted: fn(&EventKind) -> bool) -> Option<&'t Event> {
+    pub(super) fn last_of(
+        &self,
+        server: usize,
+        is_wanted: fn(&EventKind) -> bool,
+    ) -> Option<&'t Event> {
         self.events.iter().rfind(|it| it.what.server() == Some(server) && is_wanted(&it.what))
     }
 
     /// The server's last restart, unless it came before this event.
-    pub fn restart_after(&self, server: usize, earlier: Option<&Event>) -> Option<&'t Event> {
+    pub(crate) fn restart_after(
+        &self,
+        server: usize,
+        earlier: Option<&Event>,
+    ) -> Option<&'t Event> {
         self.last_of(server, |what| matches!(what, EventKind::Crashed { .. }))?;
         let restart = self.last_of(server, |what| matches!(what, EventKind::Started { .. }));
         restart.filter(|restart| earlier.is_none_or(|event| event.number < restart.number))
     }
 
-    pub fn event_text(&self, event: &Event) -> Sentence {
+    pub(crate) fn event_text(&self, event: &Event) -> Sentence {
         sentence!("verbatim", text = words::line(event, &self.trace.header))
     }
 
-    pub fn exchange_text(&self, exchange: &Exchange<'_>) -> Sentence {
+    pub(crate) fn exchange_text(&self, exchange: &Exchange<'_>) -> Sentence {
         sentence!(
             "exchange",
             from = self.name(exchange.from),
@@ -133,7 +141,12 @@ impl<'t> History<'t> {
     }
 
     /// Adds these events and exchanges in the order in which they happened.
-    pub fn add_rows(&self, events: &[&Event], exchanges: &[&Exchange<'_>], finding: &mut Finding) {
+    pub(crate) fn add_rows(
+        &self,
+        events: &[&Event],
+        exchanges: &[&Exchange<'_>],
+        finding: &mut Finding,
+    ) {
         let exchanges = exchanges.iter().map(|it| (it.sent, self.exchange_text(it)));
         let events = events.iter().map(|event| (*event, self.event_text(event)));
         let mut rows: Vec<(&Event, Sentence)> = exchanges.chain(events).collect();
@@ -145,7 +158,7 @@ impl<'t> History<'t> {
     }
 
     /// Adds the logs and snapshots of these servers. A view corrects what the messages have shown.
-    pub fn add_logs(&self, servers: [usize; 2], finding: &mut Finding) {
+    pub(crate) fn add_logs(&self, servers: [usize; 2], finding: &mut Finding) {
         let failure = &self.events[self.events.len() - 1];
         let viewed = viewer::as_viewed(self.trace, failure, &self.servers);
         for number in servers {

@@ -66,7 +66,7 @@ impl<'t> Spell<'t> {
     }
 
     /// The length of the part that follows this time.
-    pub fn length_after(&self, since: Duration) -> Duration {
+    pub(crate) fn length_after(&self, since: Duration) -> Duration {
         self.until.at.saturating_sub(self.from.at.max(since))
     }
 }
@@ -76,16 +76,16 @@ pub(super) fn is_present(server: &Server) -> bool {
 }
 
 impl<'t> Waits<'t> {
-    pub fn new(observed: SortedSet<usize>, beginning: Duration) -> Waits<'t> {
+    pub(super) fn new(observed: SortedSet<usize>, beginning: Duration) -> Waits<'t> {
         Waits { observed, last_progress: beginning, ..Waits::default() }
     }
 
-    pub fn current(&self) -> Option<&Spell<'t>> {
+    pub(super) fn current(&self) -> Option<&Spell<'t>> {
         self.spells.last().filter(|_| self.is_waiting)
     }
 
     /// `servers` are all servers of the run, after this event.
-    pub fn see(&mut self, event: &'t Event, servers: &[Server], group: Range<usize>) {
+    pub(super) fn see(&mut self, event: &'t Event, servers: &[Server], group: Range<usize>) {
         let leads = |it: &usize| is_present(&servers[*it]) && servers[*it].role == Role::Leader;
         let leader = group.clone().filter(leads).max_by_key(|it| servers[*it].term);
         let leadership = leader.map(|leader| (leader, servers[leader].term));

@@ -36,7 +36,7 @@ impl Chain {
     }
 
     /// Returns the groups that wait for nobody else, so that one of them has to act.
-    pub fn last_groups(&self) -> Vec<u64> {
+    pub(crate) fn last_groups(&self) -> Vec<u64> {
         match (self.idle_group, self.moves.last()) {
             (Some(group), _) => vec![group],
             (None, Some(last)) => vec![last.from, last.to],

@@ -42,11 +42,11 @@ pub(super) enum Fate {
 
 impl<'t> Exchange<'t> {
     /// The event at which a story lists it.
-    pub fn event(&self) -> &'t Event {
+    pub(super) fn event(&self) -> &'t Event {
         self.answered.unwrap_or(self.sent)
     }
 
-    pub fn fate(&self) -> Fate {
+    pub(super) fn fate(&self) -> Fate {
         match (self.answered, self.failure) {
             (Some(_), None) => Fate::Answered,
             (Some(_), Some(_)) => Fate::ReplyLost,
@@ -59,32 +59,32 @@ impl<'t> Exchange<'t> {
     }
 
     /// Returns zero unless the handler has returned.
-    pub fn time_in_handler(&self) -> Duration {
+    pub(crate) fn time_in_handler(&self) -> Duration {
         let ends = self.arrived.zip(self.answered);
         ends.map_or(Duration::ZERO, |(arrived, answered)| answered.at.saturating_sub(arrived.at))
     }
 
     /// Whether a server may have acted on it. All other requests only search for the leader. A
     /// leader that has lost its place answers like a follower, but not immediately.
-    pub fn may_have_effect(&self, timeline: &Timeline<'_>) -> bool {
+    pub(crate) fn may_have_effect(&self, timeline: &Timeline<'_>) -> bool {
         let has_waited = self.time_in_handler() >= SLOW_HANDLER;
         self.arrived.is_some()
             && (self.is_to_leader || has_waited || !timeline.is_from_follower(self))
     }
 
     /// Whether a clerk has sent it for a get, a put or an append.
-    pub fn is_for_key(&self, timeline: &Timeline<'_>) -> bool {
+    pub(crate) fn is_for_key(&self, timeline: &Timeline<'_>) -> bool {
         self.operation.is_some_and(|own| timeline.operations[own].key.is_some())
     }
 
-    pub fn sender(&self, timeline: &Timeline<'_>) -> String {
+    pub(super) fn sender(&self, timeline: &Timeline<'_>) -> String {
         match self.call.sender() {
             Some(server) => timeline.group_name(server.server),
             None => viewer::words::sender(self.call, &timeline.trace.header),
         }
     }
 
-    pub fn request_text(&self, timeline: &Timeline<'_>) -> Sentence {
+    pub(super) fn request_text(&self, timeline: &Timeline<'_>) -> Sentence {
         let known = self.operation.map(|own| timeline.operations[own].words()).unwrap_or_default();
         sentence!("verbatim", text = contents::shortened(self.request, &known))
     }

@@ -26,7 +26,7 @@ pub(super) struct Subject<'t> {
 }
 
 impl<'t> Subject<'t> {
-    pub fn of(timeline: &Timeline<'t>, cause: &Cause) -> Option<Subject<'t>> {
+    pub(super) fn of(timeline: &Timeline<'t>, cause: &Cause) -> Option<Subject<'t>> {
         let EventKind::Violated { evidence, .. } = &timeline.events.last()?.what else {
             return None;
         };
@@ -86,7 +86,7 @@ impl<'t> Subject<'t> {
     }
 
     /// Returns the group that the last operation has asked last.
-    pub fn asked_group(&self, timeline: &Timeline<'t>) -> Option<usize> {
+    pub(crate) fn asked_group(&self, timeline: &Timeline<'t>) -> Option<usize> {
         let call = &timeline.operations[*self.operations.last()?];
         timeline.group_of(timeline.last_attempt(call)?.to)
     }

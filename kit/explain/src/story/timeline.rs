@@ -63,25 +63,28 @@ pub(super) struct Configuration<'t> {
 impl<'t> Timeline<'t> {
     /// Whether a reply only says that its server does not lead. The kit does not know a student's
     /// replies, so it takes the one after which senders most often ask another server.
-    pub fn is_from_follower(&self, exchange: &Exchange<'_>) -> bool {
+    pub(crate) fn is_from_follower(&self, exchange: &Exchange<'_>) -> bool {
         let replies = self.redirections.iter().filter(|((rpc, _), _)| *rpc == exchange.call.rpc);
         let usual = replies.max_by_key(|(_, count)| **count).map(|((_, reply), _)| reply);
         exchange.reply.is_some_and(|reply| usual == Some(&without_digits(reply)))
     }
 
-    pub fn attempts<'s>(
+    pub(super) fn attempts<'s>(
         &'s self,
         operation: &'s Operation<'_>,
     ) -> impl DoubleEndedIterator<Item = &'s Exchange<'t>> {
         operation.attempts.iter().map(|position| &self.exchanges[*position])
     }
 
-    pub fn last_attempt<'s>(&'s self, operation: &'s Operation<'_>) -> Option<&'s Exchange<'t>> {
+    pub(crate) fn last_attempt<'s>(
+        &'s self,
+        operation: &'s Operation<'_>,
+    ) -> Option<&'s Exchange<'t>> {
         self.attempts(operation).rfind(|attempt| !attempt.is_copy)
     }
 
     /// Returns the reply that an operation has got between its last request and its return.
-    pub fn answer<'s>(&'s self, operation: &'s Operation<'_>) -> Option<&'s Exchange<'t>> {
+    pub(super) fn answer<'s>(&'s self, operation: &'s Operation<'_>) -> Option<&'s Exchange<'t>> {
         let end = self.last_attempt(operation)?.sent.number..operation.returned?.number;
         let answers = self.attempts(operation).filter(|attempt| {
             attempt.fate() == Fate::Answered && end.contains(&attempt.event().number)
@@ -91,7 +94,7 @@ impl<'t> Timeline<'t> {
 
     /// Returns the operations that have not returned. A full file lacks some returns, but then the
     /// client has gone on to another key.
-    pub fn pending(&self) -> Vec<usize> {
+    pub(super) fn pending(&self) -> Vec<usize> {
         let is_pending = |position: &usize| {
             let own = &self.operations[*position];
             let goes_on = |later: &Operation| later.client == own.client && later.key.is_some();
@@ -101,21 +104,21 @@ impl<'t> Timeline<'t> {
     }
 
     /// Returns the events with these numbers, and those between them.
-    pub fn between(&self, first: u64, last: u64) -> &'t [Event] {
+    pub(super) fn between(&self, first: u64, last: u64) -> &'t [Event] {
         let events = &self.events[self.events.partition_point(|event| event.number < first)..];
         &events[..events.partition_point(|event| event.number <= last)]
     }
 
-    pub fn end(&self) -> Duration {
+    pub(super) fn end(&self) -> Duration {
         self.events.last().map_or(Duration::ZERO, |event| event.at)
     }
 
-    pub fn group_of(&self, server: usize) -> Option<usize> {
+    pub(super) fn group_of(&self, server: usize) -> Option<usize> {
         self.groups.iter().position(|(_, servers)| servers.contains(&server))
     }
 
     /// Returns the event that shows a group's latest leader, with its term.
-    pub fn last_election(&self, group: usize) -> Option<(&'t Event, u64)> {
+    pub(crate) fn last_election(&self, group: usize) -> Option<(&'t Event, u64)> {
         let servers = &self.groups[group].1;
         let is_own = |event: &Event| event.what.server().is_some_and(|it| servers.contains(&it));
         let own = self.elections.iter().filter(|(event, _)| is_own(event));
@@ -124,7 +127,7 @@ impl<'t> Timeline<'t> {
 
     /// Returns the number of the newest configuration that is known, and its owner of a shard. A
     /// waiting client may have read one that no group has adopted.
-    pub fn newest_owner(&self, shard: usize, waiting: Option<usize>) -> Option<(u64, u64)> {
+    pub(crate) fn newest_owner(&self, shard: usize, waiting: Option<usize>) -> Option<(u64, u64)> {
         let is_query = |it: &&Exchange| {
             waiting.is_some() && it.call.from == waiting.map(Party::Client) && self.is_store(it.to)
         };
@@ -135,24 +138,24 @@ impl<'t> Timeline<'t> {
         Some((number, *owners.get(shard)?))
     }
 
-    pub fn is_sharded(&self) -> bool {
+    pub(crate) fn is_sharded(&self) -> bool {
         self.groups.len() > 1
     }
 
-    pub fn is_store(&self, server: usize) -> bool {
+    pub(crate) fn is_store(&self, server: usize) -> bool {
         self.is_sharded() && self.group_of(server).is_some_and(|it| self.groups[it].0 == STORE)
     }
 
-    pub fn name(&self, server: usize) -> String {
+    pub(super) fn name(&self, server: usize) -> String {
         self.trace.header.server_name(server)
     }
 
-    pub fn names(&self, servers: SortedSet<usize>) -> String {
+    pub(super) fn names(&self, servers: SortedSet<usize>) -> String {
         servers.into_iter().map(|server| self.name(server)).collect::<Vec<_>>().join(" ")
     }
 
     /// Names the group of a server that holds shards, and any other server itself.
-    pub fn group_name(&self, server: usize) -> String {
+    pub(super) fn group_name(&self, server: usize) -> String {
         match self.group_of(server).filter(|_| self.is_sharded() && !self.is_store(server)) {
             Some(group) => self.groups[group].0.clone(),
             None => self.trace.header.server_name(server),
@@ -160,11 +163,11 @@ impl<'t> Timeline<'t> {
     }
 
     /// Returns the group that a configuration means with this number.
-    pub fn group_with_id(&self, id: u64) -> Option<usize> {
+    pub(crate) fn group_with_id(&self, id: u64) -> Option<usize> {
         self.groups.iter().position(|(name, _)| name.trim_start_matches('G').parse() == Ok(id))
     }
 
-    pub fn shard_of(&self, key: &str) -> Option<usize> {
+    pub(super) fn shard_of(&self, key: &str) -> Option<usize> {
         viewer::shard_of(&self.trace.header, key)
     }
 }
@@ -176,11 +179,11 @@ pub(super) fn without_digits(reply: &str) -> String {
 
 impl<'t> Operation<'t> {
     /// The event at which a story lists it.
-    pub fn event(&self) -> &'t Event {
+    pub(super) fn event(&self) -> &'t Event {
         self.returned.unwrap_or(self.called)
     }
 
-    pub fn short_text(&self) -> String {
+    pub(crate) fn short_text(&self) -> String {
         match self.about {
             Some(About::Put { key, value, version: Some(version) }) => {
                 format!(
@@ -193,7 +196,7 @@ impl<'t> Operation<'t> {
     }
 
     /// Returns what its row says, so that the rows of its requests need not repeat it.
-    pub fn words(&self) -> Vec<&'t str> {
+    pub(super) fn words(&self) -> Vec<&'t str> {
         match self.about {
             Some(About::Get { key }) => vec!["Get", key],
             Some(About::Put { key, value, .. }) => vec!["Put", key, value],
@@ -203,13 +206,13 @@ impl<'t> Operation<'t> {
     }
 
     /// Among the operations without a key, only a query has a result.
-    pub fn is_read(&self) -> bool {
+    pub(super) fn is_read(&self) -> bool {
         matches!(self.about, Some(About::Get { .. }))
             || self.key.is_none() && !self.result.is_empty()
     }
 
     /// Returns the value that it writes, or an empty one.
-    pub fn value(&self) -> &str {
+    pub(super) fn value(&self) -> &str {
         match self.about {
             Some(About::Put { value, .. } | About::Append { value, .. }) => value,
             _ => "",
@@ -217,7 +220,7 @@ impl<'t> Operation<'t> {
     }
 
     /// Whether it is a versioned put that says so. `None` stands for `Maybe`.
-    pub fn says_done(&self, is_done: Option<bool>) -> bool {
+    pub(crate) fn says_done(&self, is_done: Option<bool>) -> bool {
         self.answer == Some(&About::Status { is_done })
     }
 }

@@ -9,13 +9,13 @@ use std::{env, fs, process};
 pub(crate) struct Folder(pub PathBuf);
 
 impl Folder {
-    pub fn new(name: &str) -> Folder {
+    pub(crate) fn new(name: &str) -> Folder {
         let path = env::temp_dir().join(format!("labos 实验 {name}-{}", process::id()));
         fs::create_dir_all(&path).expect("writable");
         Folder(path)
     }
 
-    pub fn write(&self, name: &str, text: &str) {
+    pub(crate) fn write(&self, name: &str, text: &str) {
         let file = self.0.join(name);
         fs::create_dir_all(file.with_file_name("")).expect("writable");
         fs::write(file, text).expect("writable");

@@ -46,13 +46,13 @@ impl HeadAndTail {
 
 /// Reads a pipe to its end on a separate thread.
 #[derive(Debug)]
-pub struct Collector {
+pub(super) struct Collector {
     kept: Arc<Mutex<HeadAndTail>>,
     pipe_closed: Receiver<()>,
 }
 
 impl Collector {
-    pub fn start(mut pipe: impl Read + Send + 'static) -> Collector {
+    pub(super) fn start(mut pipe: impl Read + Send + 'static) -> Collector {
         let kept = Arc::new(Mutex::new(HeadAndTail::new(KEPT_BYTES_PER_END)));
         let (sender, pipe_closed) = channel::<()>();
         let filling = Arc::clone(&kept);
@@ -66,7 +66,7 @@ impl Collector {
 
     /// Waits until the pipe is closed, but for at most `timeout`, and returns what was read. A
     /// process that has left its group could hold the pipe open forever.
-    pub fn finish(self, timeout: Duration) -> String {
+    pub(super) fn finish(self, timeout: Duration) -> String {
         let closed = self.pipe_closed.recv_timeout(timeout);
         debug_assert_ne!(closed, Ok(()), "nothing is ever sent");
         let mut kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);

@@ -24,7 +24,7 @@ pub(super) const NIL: Value<'static> = Value::Atom("nil");
 impl<'a> Value<'a> {
     /// Returns the value of the key `:name` in a map, or of `"name"` in JSON.
     #[inline]
-    pub fn get(&self, name: &str) -> Option<&Value<'a>> {
+    pub(super) fn get(&self, name: &str) -> Option<&Value<'a>> {
         let Value::Map(items) = self else { return None };
         let is_name = |key: &Value<'_>| match key {
             Value::Atom(key) => key.strip_prefix(':') == Some(name),
@@ -83,20 +83,20 @@ pub(super) struct Reader<'a> {
 impl<'a> Reader<'a> {
     /// Creates a reader for EDN that begins in this line of its file.
     #[inline]
-    pub fn new(text: &'a str, line: u64) -> Reader<'a> {
+    pub(super) fn new(text: &'a str, line: u64) -> Reader<'a> {
         Reader { text, offset: 0, line: (line, 0), open_lists: 0, is_json: false }
     }
 
     /// Creates a reader for a file in JSON.
     #[inline]
-    pub fn for_json(text: &'a str) -> Reader<'a> {
+    pub(super) fn for_json(text: &'a str) -> Reader<'a> {
         Reader { is_json: true, ..Reader::new(text, 1) }
     }
 
     /// Returns the next value and its line. If the top level contains a list, returns its items one
     /// by one.
     #[inline]
-    pub fn next_item(&mut self) -> Result<Option<(u64, Value<'a>)>, Malformed> {
+    pub(super) fn next_item(&mut self) -> Result<Option<(u64, Value<'a>)>, Malformed> {
         loop {
             self.skip_blanks();
             let line = self.current_line();
@@ -125,7 +125,7 @@ impl<'a> Reader<'a> {
     }
 
     #[inline]
-    pub fn read_value(&mut self, depth: usize) -> Result<Value<'a>, Malformed> {
+    pub(super) fn read_value(&mut self, depth: usize) -> Result<Value<'a>, Malformed> {
         self.skip_blanks();
         let line = self.current_line();
         if depth > MAX_DEPTH {
@@ -157,7 +157,7 @@ impl<'a> Reader<'a> {
 
     /// Returns the text that has not been read.
     #[inline]
-    pub fn rest(&self) -> &'a str {
+    pub(super) fn rest(&self) -> &'a str {
         &self.text[self.offset..]
     }
 

@@ -74,7 +74,11 @@ pub(super) struct MixedHistory {
 impl MixedHistory {
     /// Records the operation that this line describes.
     #[inline]
-    pub fn record(&mut self, line: u64, timed: Timed<KeyedOperation>) -> Result<(), Malformed> {
+    pub(super) fn record(
+        &mut self,
+        line: u64,
+        timed: Timed<KeyedOperation>,
+    ) -> Result<(), Malformed> {
         let Timed { client, call, returned, operation } = timed;
         match operation {
             KeyedOperation::Register(key, operation) => {
@@ -93,7 +97,7 @@ impl MixedHistory {
     }
 
     #[inline]
-    pub fn into_history(mut self, unit: Unit) -> AnyHistory {
+    pub(super) fn into_history(mut self, unit: Unit) -> AnyHistory {
         (self.keys.unit, self.registers.unit) = (unit, unit);
         match self.registers.operations.is_empty() {
             true => AnyHistory::KeyValue(self.keys),

@@ -181,7 +181,7 @@ impl KeyRecord {
         start..narrow(self.written_bytes.len())
     }
 
-    pub fn effect(&self, stored: &StoredOperation) -> Effect<&[u8]> {
+    pub(super) fn effect(&self, stored: &StoredOperation) -> Effect<&[u8]> {
         let text =
             |range: &Range<u32>| &self.written_bytes[range.start as usize..range.end as usize];
         match &stored.effect {
@@ -193,7 +193,7 @@ impl KeyRecord {
 }
 
 impl StoredOperation {
-    pub fn is_read(&self) -> bool {
+    pub(super) fn is_read(&self) -> bool {
         matches!(self.effect, Effect::Get(_))
     }
 }

@@ -59,7 +59,7 @@ pub(crate) struct Layout {
 impl Layout {
     /// Creates the layout for a search among operations with these effects. `values` are the values
     /// that were read from the key. Nothing is counted yet.
-    pub fn new(values: &Trie, effects: &[Effect<&[u8]>], prunes: bool) -> Layout {
+    pub(crate) fn new(values: &Trie, effects: &[Effect<&[u8]>], prunes: bool) -> Layout {
         let appended = effects.iter().filter_map(|effect| match effect {
             Effect::Append(text) if !text.is_empty() => Some(*text),
             _ => None,
@@ -93,7 +93,7 @@ impl Layout {
     /// Finds the operations that could have made each value: a put, or an append to another value.
     /// Returns `None` if an append of an empty string has returned, because it may be placed
     /// anywhere.
-    pub fn writers(&self, times: &[Interval]) -> Option<Writers> {
+    pub(crate) fn writers(&self, times: &[Interval]) -> Option<Writers> {
         let is_put =
             |operation: usize| matches!(self.operations[operation], SearchOperation::Put { .. });
         let start = (!starts_with_isolated_write(times, is_put)).then_some(INITIAL_VALUE);
@@ -124,7 +124,7 @@ impl Layout {
 
     /// Counts what the pruning rules need. Returns the number of sources of each read, and for each
     /// value the number of appends that lead to it.
-    pub fn prepare_pruning(&mut self, times: &[Interval]) -> (Vec<u32>, Vec<u32>) {
+    pub(crate) fn prepare_pruning(&mut self, times: &[Interval]) -> (Vec<u32>, Vec<u32>) {
         self.is_pending = times.iter().map(|times| times.is_pending()).collect();
         let steps = self.visible.append_edges();
         let mut targets: Vec<(u32, u32)> = steps.map(|(_, step)| (step.text, step.to)).collect();
@@ -163,7 +163,7 @@ impl Layout {
     }
 
     /// Returns the reads of this value, and of those that extend it.
-    pub fn reads_extending(&self, value: u32) -> Range<usize> {
+    pub(crate) fn reads_extending(&self, value: u32) -> Range<usize> {
         let before = |value: u32| self.reads_before[value as usize] as usize;
         before(value)..before(self.visible.subtree_end(value))
     }

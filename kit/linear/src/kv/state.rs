@@ -50,7 +50,7 @@ pub(crate) struct KvState {
 
 impl KvState {
     /// Creates the state before a search, with nothing placed or counted.
-    pub fn new(layout: Layout) -> KvState {
+    pub(crate) fn new(layout: Layout) -> KvState {
         KvState {
             layout,
             current_value: INITIAL_VALUE,

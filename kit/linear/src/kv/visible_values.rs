@@ -35,7 +35,7 @@ pub(crate) struct AppendEdge {
 impl VisibleValues {
     /// Finds the values that are reachable from `starts` by appending the strings in `texts`,
     /// within `values`.
-    pub fn new(
+    pub(crate) fn new(
         values: &Trie,
         texts: &InternedTexts,
         starts: impl Iterator<Item = Position>,
@@ -51,40 +51,40 @@ impl VisibleValues {
         VisibleValues { numbers, ends: order.subtree_ends(), parents: order.parents, edges }
     }
 
-    pub fn count(&self) -> usize {
+    pub(crate) fn count(&self) -> usize {
         self.ends.len()
     }
 
     /// Returns the value at a position.
-    pub fn value_at(&self, position: Position) -> Option<u32> {
+    pub(crate) fn value_at(&self, position: Position) -> Option<u32> {
         self.numbers.get(&position).copied()
     }
 
     /// Returns the next value that does not extend this one.
-    pub fn subtree_end(&self, value: u32) -> u32 {
+    pub(crate) fn subtree_end(&self, value: u32) -> u32 {
         self.ends[value as usize]
     }
 
     /// Whether `later` is this value or extends it.
-    pub fn is_prefix_of(&self, value: u32, later: u32) -> bool {
+    pub(crate) fn is_prefix_of(&self, value: u32, later: u32) -> bool {
         (value..self.subtree_end(value)).contains(&later)
     }
 
     /// Returns the value after appending a string, if that value is visible.
-    pub fn after_append(&self, value: u32, text: u32) -> Option<u32> {
+    pub(crate) fn after_append(&self, value: u32, text: u32) -> Option<u32> {
         let steps = self.edges.list(value);
         steps.iter().find(|step| step.text == text).map(|step| step.to)
     }
 
     /// Returns all appends, each with the value to which it is applied.
-    pub fn append_edges(&self) -> impl Iterator<Item = (u32, AppendEdge)> {
+    pub(crate) fn append_edges(&self) -> impl Iterator<Item = (u32, AppendEdge)> {
         let at = |value| self.edges.list(value).iter().map(move |&step| (value, step));
         (0..self.ends.len() as u32).flat_map(at)
     }
 
     /// Returns for each value whether an append jumps over it, from a prefix of the value to an
     /// extension.
-    pub fn jumped_over(&self) -> Vec<bool> {
+    pub(crate) fn jumped_over(&self) -> Vec<bool> {
         let mut jumped = vec![false; self.ends.len()];
         for value in 0..self.ends.len() as u32 {
             for step in self.edges.list(value) {
@@ -195,7 +195,7 @@ pub(crate) struct InternedTexts {
 
 impl InternedTexts {
     /// Numbers the strings. Also returns the position of each, for [`InternedTexts::number`].
-    pub fn new<'a>(texts: impl Iterator<Item = &'a [u8]>) -> (InternedTexts, Vec<Position>) {
+    pub(crate) fn new<'a>(texts: impl Iterator<Item = &'a [u8]>) -> (InternedTexts, Vec<Position>) {
         let mut trie = Trie::new();
         let each: Vec<Position> = texts.map(|text| trie.insert(text)).collect();
         let mut ends = each.clone();
@@ -205,7 +205,7 @@ impl InternedTexts {
     }
 
     /// Returns the number of the string at `position`. There must be one.
-    pub fn number(&self, position: Position) -> u32 {
+    pub(crate) fn number(&self, position: Position) -> u32 {
         self.ends.partition_point(|&end| end < position) as u32
     }
 

@@ -26,7 +26,7 @@ pub(crate) struct StringTable {
 
 impl StringTable {
     /// The value for registers without strings.
-    pub const EMPTY: StringTable = StringTable {
+    pub(crate) const EMPTY: StringTable = StringTable {
         numbers: BTreeMap::new(),
         texts: Vec::new(),
         current_line: 0,
@@ -35,7 +35,7 @@ impl StringTable {
 
     /// Returns the integer that represents this string. Adds the string if necessary.
     #[inline]
-    pub fn intern(&mut self, text: &str) -> i64 {
+    pub(crate) fn intern(&mut self, text: &str) -> i64 {
         if let Some(known) = self.lookup(text) {
             return known;
         }
@@ -51,32 +51,32 @@ impl StringTable {
     /// Returns the integer by which an operation represents `number`. This is `number` itself
     /// unless it is reserved for strings.
     #[inline]
-    pub fn encode_integer(&mut self, number: i64) -> i64 {
+    pub(crate) fn encode_integer(&mut self, number: i64) -> i64 {
         if number >= MIN_PLAIN_INTEGER { number } else { self.intern(&number.to_string()) }
     }
 
     /// Returns the integer that represents this string, if the history contains the string.
     #[inline]
-    pub fn lookup(&self, text: &str) -> Option<i64> {
+    pub(crate) fn lookup(&self, text: &str) -> Option<i64> {
         self.numbers.get(text).copied()
     }
 
     /// Returns the integer that an operation means by `number`.
     #[inline]
-    pub fn decode_integer(&self, number: i64) -> i64 {
+    pub(crate) fn decode_integer(&self, number: i64) -> i64 {
         self.text(number).and_then(parse_reserved_integer).unwrap_or(number)
     }
 
     /// Returns the string that this integer represents, if any.
     #[inline]
-    pub fn text(&self, number: i64) -> Option<&str> {
+    pub(crate) fn text(&self, number: i64) -> Option<&str> {
         let place = usize::try_from(number.wrapping_sub(i64::MIN)).ok()?;
         self.texts.get(place).map(String::as_str)
     }
 
     /// Formats a value for reports.
     #[inline]
-    pub fn format_value(&self, value: Option<i64>) -> String {
+    pub(crate) fn format_value(&self, value: Option<i64>) -> String {
         match value.map(|number| (number, self.text(number))) {
             None => String::from("nil"),
             Some((_, Some(text))) => format!("{:?}", tail(text)),

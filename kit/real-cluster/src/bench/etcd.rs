@@ -21,7 +21,7 @@ impl Drop for EtcdProcesses {
 
 /// Starts `servers` servers with their data in this directory. For a minute, 500 clients write
 /// values of 1,024 bytes. Returns the writes per second.
-pub fn measure(directory: &Path, servers: usize) -> Result<f64, String> {
+pub(super) fn measure(directory: &Path, servers: usize) -> Result<f64, String> {
     let addresses = free_addresses(2 * servers).map_err(|error| error.to_string())?;
     let urls: Vec<String> = addresses.iter().map(|address| format!("http://{address}")).collect();
     let (for_clients, for_servers) = urls.split_at(servers);

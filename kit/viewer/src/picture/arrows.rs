@@ -14,7 +14,7 @@ const LATE_SECONDS: f64 = 0.05;
 /// A call. `sent` is the distance from the row in which the previous call was sent. The other rows
 /// are distances from the row in which this call was sent, or 0 if there is no such row.
 #[derive(Debug, Clone, Default)]
-pub struct Arrow {
+pub(super) struct Arrow {
     sent: usize,
     to_lane: usize,
     /// Why no reply came (1 closed, 2 unreachable, 3 request lost, 4 reply lost, 5 receiver gone, 6
@@ -31,7 +31,7 @@ pub struct Arrow {
 }
 
 /// Returns the calls whose sending has a row, in the order of these rows.
-pub fn arrows(trace: &Trace, rows: &[Row<'_>]) -> Vec<Arrow> {
+pub(super) fn arrows(trace: &Trace, rows: &[Row<'_>]) -> Vec<Arrow> {
     let mut arrows: Vec<Arrow> = Vec::new();
     let mut places: SortedMap<u64, usize> = SortedMap::new();
     for (row, event) in rows.iter().map(|row| &row.event.what).enumerate() {

@@ -8,7 +8,7 @@ use trace::states::Record;
 use trace::{About, Event, EventKind};
 
 #[derive(Debug, Default, Serialize)]
-pub struct Film {
+pub(super) struct Film {
     /// For each server: when its timer was set, and how long it was to run, in microseconds.
     timers: Vec<Vec<(u64, u64)>>,
     /// From each of these rows on: the links that are cut.
@@ -31,7 +31,7 @@ struct Cut {
 }
 
 impl Film {
-    pub fn of(trace: &Trace, rows: &[Row<'_>]) -> Film {
+    pub(super) fn of(trace: &Trace, rows: &[Row<'_>]) -> Film {
         let mut film = Film { timers: timers(trace, rows.len()), ..Film::default() };
         let mut cuts: Vec<Cut> = Vec::new();
         let mut last_call = 0;

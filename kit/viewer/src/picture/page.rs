@@ -7,7 +7,7 @@ use serde_json::Value;
 
 /// The data that the page reads.
 #[derive(Serialize)]
-pub struct Data<'p> {
+pub(super) struct Data<'p> {
     /// The headline of a failure without a diagnosis.
     pub failure: Option<String>,
     pub commentary: &'p Commentary,
@@ -83,7 +83,7 @@ const SERVICE_SCRIPT: &str = include_str!("page/service.js");
 /// Only an experiment of the guide needs this script.
 const LESSON_SCRIPT: &str = include_str!("page/lesson_words.js");
 
-pub fn page(title: &str, data: &Data<'_>) -> String {
+pub(super) fn page(title: &str, data: &Data<'_>) -> String {
     let json = serde_json::to_string(data).expect("cannot serialize the page's data");
     let (groups_style, groups_script) = match data.has_groups() {
         true => (GROUPS_STYLE, GROUPS_SCRIPT),

@@ -15,7 +15,7 @@ const FIRST_ID: u64 = u64::MAX / 2;
 const ROUNDING: Duration = Duration::from_nanos(1);
 
 /// Inserts a row for each action of the pause, in the lane of its server.
-pub fn insert(pause: &Pause, rows: &mut Vec<Row<'_>>, header: &Header) {
+pub(super) fn insert(pause: &Pause, rows: &mut Vec<Row<'_>>, header: &Header) {
     let actions = [Some(&pause.before), pause.during.as_ref(), Some(&pause.after)];
     let actions = Vec::from_iter(actions.into_iter().flatten());
     // A thread of the test has no server in its name, even while it runs that server's code.

@@ -13,7 +13,7 @@ use trace::file::{Header, Trace};
 use trace::{Call, Event, EventKind, Fact, Party, Server};
 
 /// An event to draw.
-pub struct Row<'t> {
+pub(crate) struct Row<'t> {
     /// A change of state is drawn like a line of the log, with the number of the event before it.
     pub event: Cow<'t, Event>,
     /// What `causes` calls this row: the number of its event, or a number that no event has.
@@ -30,7 +30,7 @@ pub struct Row<'t> {
 
 /// An entry that a leader has appended on the thread that handles a client's call.
 #[derive(Debug, Clone, Copy)]
-pub struct Appended {
+pub(crate) struct Appended {
     pub call: u64,
     pub index: u64,
     pub term: u64,
@@ -39,7 +39,7 @@ pub struct Appended {
 /// The kind of a row. The page filters by it, and identifies it by its letter.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u8)]
-pub enum Kind {
+pub(crate) enum Kind {
     /// A message of an election.
     Vote = b'v',
     /// AppendEntries with entries, or one that changes a server.
@@ -81,7 +81,7 @@ pub enum Kind {
 }
 
 impl Kind {
-    pub fn letter(self) -> char {
+    pub(crate) fn letter(self) -> char {
         char::from(self as u8)
     }
 
@@ -115,7 +115,7 @@ impl Kind {
 }
 
 /// Returns the rows of a trace, in order.
-pub fn rows<'t>(trace: &'t Trace, notes: Option<&'t dyn StepNotes>) -> Vec<Row<'t>> {
+pub(crate) fn rows<'t>(trace: &'t Trace, notes: Option<&'t dyn StepNotes>) -> Vec<Row<'t>> {
     let mut cluster = ClusterState::new(&trace.header);
     let violated = |event: &Event| matches!(event.what, EventKind::Violated { .. });
     let last = trace.events.iter().rposition(violated);
@@ -268,7 +268,7 @@ fn resolve_hidden_causes(causes: Vec<u64>, instead: &BTreeMap<u64, Vec<u64>>) ->
 
 /// Returns who an event is about, and what happened. Many events have the same second part, so a
 /// page contains few different strings.
-pub fn words(event: &Event, trace: &Trace) -> (String, String) {
+pub(crate) fn words(event: &Event, trace: &Trace) -> (String, String) {
     match words::parts_with_contents(event, trace) {
         (who, _, what) if who == "--" => (String::new(), what),
         (who, verb, what) => (format!("{who} {verb}").trim_end().replace("->", "→"), what),
@@ -279,7 +279,7 @@ pub fn words(event: &Event, trace: &Trace) -> (String, String) {
 const TEST_LANE: usize = 0;
 const CLIENTS_LANE: usize = 1;
 
-pub fn lane(event: &Event, header: &Header) -> usize {
+pub(crate) fn lane(event: &Event, header: &Header) -> usize {
     if let Some(server) = words::server(event, header) {
         return lane_of_server(server);
     }
@@ -290,6 +290,6 @@ pub fn lane(event: &Event, header: &Header) -> usize {
     if is_clients { CLIENTS_LANE } else { TEST_LANE }
 }
 
-pub fn lane_of_server(server: usize) -> usize {
+pub(crate) fn lane_of_server(server: usize) -> usize {
     server + 2
 }

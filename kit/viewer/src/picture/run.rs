@@ -23,7 +23,7 @@ const MAX_CAUSES: usize = 8;
 
 /// A run, as the page of a picture reads it.
 #[derive(Serialize)]
-pub struct PageRun {
+pub(super) struct PageRun {
     test: String,
     /// JavaScript would round a long number.
     seed: String,
@@ -75,7 +75,7 @@ struct StringTable {
 impl PageRun {
     /// Creates a run from at most `most_rows` rows of a trace. Adds to `notices` what the reader
     /// must know. The events of the diagnosis are never omitted.
-    pub fn new(
+    pub(super) fn new(
         trace: &Trace,
         notes: Option<&dyn StepNotes>,
         diagnosis: Option<&Diagnosis>,
@@ -129,28 +129,28 @@ impl PageRun {
         }
     }
 
-    pub fn has_groups(&self) -> bool {
+    pub(super) fn has_groups(&self) -> bool {
         !self.groups.is_empty()
     }
 
-    pub fn has_service(&self) -> bool {
+    pub(super) fn has_service(&self) -> bool {
         self.service.is_some()
     }
 
-    pub fn violation(&self) -> Option<String> {
+    pub(super) fn violation(&self) -> Option<String> {
         let row = self.kinds.rfind(Kind::Violation.letter())?;
         Some(self.words[self.texts[row]].clone())
     }
 
     /// The row of a rule that was broken at this time. An assertion has no row in its film.
-    pub fn row_of_broken_rule(&self, at: Duration) -> usize {
+    pub(crate) fn row_of_broken_rule(&self, at: Duration) -> usize {
         let after = self.row_at(at + Duration::from_micros(1));
         let first = self.kinds.find(Kind::Violation.letter());
         first.filter(|row| *row <= after).unwrap_or(after)
     }
 
     /// Returns the row of an event, if it has one.
-    pub fn row_of(&self, event: u64) -> Option<usize> {
+    pub(super) fn row_of(&self, event: u64) -> Option<usize> {
         let mut number = 0;
         self.numbers.iter().position(|further| {
             number += further;
@@ -159,7 +159,7 @@ impl PageRun {
     }
 
     /// Returns the first row at this time or later.
-    pub fn row_at(&self, at: Duration) -> usize {
+    pub(crate) fn row_at(&self, at: Duration) -> usize {
         let mut time = 0;
         let is_before = |further: &&u64| {
             time += **further;

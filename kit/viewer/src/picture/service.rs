@@ -17,7 +17,7 @@ use values::{KeyValue, Values};
 const MAX_CHARACTERS: usize = 100;
 
 #[derive(Debug, Default, Serialize)]
-pub struct Service {
+pub(super) struct Service {
     /// In the order of their calls.
     operations: Vec<Operation>,
     /// In the order in which they were committed.
@@ -57,7 +57,7 @@ struct Operation {
 
 impl Service {
     /// Returns `None` for a run without clients. An operation is left out with its return's row.
-    pub fn of(trace: &Trace, rows: &[Row<'_>], kept: &[bool]) -> Option<Service> {
+    pub(super) fn of(trace: &Trace, rows: &[Row<'_>], kept: &[bool]) -> Option<Service> {
         let mut service = Service::default();
         let mut values = Values::new(trace.missing() == 0 && crate::gaps::gap(trace).is_none());
         let mut pending = BTreeMap::new();
@@ -121,7 +121,7 @@ impl Service {
 
     /// Describes the wrong read, if the previous answer leaves only one value that it could return.
     /// That is so if no write has overlapped either of the two operations.
-    pub fn wrong_read(&self) -> Option<String> {
+    pub(super) fn wrong_read(&self) -> Option<String> {
         let wrong = self.operations.iter().find(|it| it.is_wrong && it.is_get)?;
         let of_key = self.operations.iter().filter(|it| it.key == wrong.key);
         let earlier = of_key.filter(|it| it.returned < wrong.returned);

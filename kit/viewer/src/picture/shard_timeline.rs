@@ -11,7 +11,7 @@ use trace::{Event, EventKind, ShardFact};
 /// What the page knows about shards. The page identifies a group by its position among the groups
 /// of the run.
 #[derive(Debug, Default, Serialize)]
-pub struct ShardTimeline {
+pub(super) struct ShardTimeline {
     /// The number of shards.
     count: usize,
     /// The row from which the state holds, the group, its configuration, and a letter for each
@@ -37,7 +37,7 @@ pub struct ShardTimeline {
 impl ShardTimeline {
     /// Returns the shards of a run, if its servers have reported anything about shards. A change in
     /// a row that is left out is shown in the next row that is kept.
-    pub fn of(rows: &[Row<'_>], kept: &[bool], header: &Header) -> Option<ShardTimeline> {
+    pub(super) fn of(rows: &[Row<'_>], kept: &[bool], header: &Header) -> Option<ShardTimeline> {
         let place = |(place, group): (usize, &Group)| Some((group.name.parse().ok()?, place));
         let mut moving = ShardTimeline {
             known: Shards::new(header),

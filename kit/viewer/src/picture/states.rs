@@ -10,7 +10,7 @@ type Runs = Vec<(u64, u64)>;
 
 /// The fields of a server. Every element begins with the row at which the field changed.
 #[derive(Debug, Default, Serialize)]
-pub struct States {
+pub(super) struct States {
     up: Vec<(usize, u8)>,
     connected: Vec<(usize, u8)>,
     term: Vec<(usize, u64)>,
@@ -32,7 +32,7 @@ pub struct States {
 
 /// Returns the states of all servers at the rows that are kept. A change in a row that is left out
 /// is shown in the next row that is kept.
-pub fn states(rows: &[Row<'_>], kept: &[bool], servers: usize) -> Vec<States> {
+pub(super) fn states(rows: &[Row<'_>], kept: &[bool], servers: usize) -> Vec<States> {
     let unknown = vec![0; servers];
     let first = Server { matched: unknown.clone(), next: unknown, ..Server::default() };
     let mut known = vec![&first; servers];
@@ -85,7 +85,7 @@ impl States {
     }
 
     /// Returns the rows at which the server becomes the leader.
-    pub fn elections(&self) -> impl Iterator<Item = usize> + '_ {
+    pub(super) fn elections(&self) -> impl Iterator<Item = usize> + '_ {
         let leads = |(_, role): &&(usize, u8)| *role == Role::Leader as u8;
         self.role.iter().filter(leads).map(|(row, _)| *row)
     }

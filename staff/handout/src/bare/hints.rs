@@ -3,7 +3,7 @@
 use course::Hint;
 
 /// Returns a section with the hints that have a number. The others are about the skeleton.
-pub fn section_for(page: &str, is_chinese: bool) -> String {
+pub(crate) fn section_for(page: &str, is_chinese: bool) -> String {
     let mut hints = Hint::all_on(page);
     hints.retain(|hint| !hint.numbers.is_empty());
     // The words of a step name the skeleton, so they only stand in for a missing hint.

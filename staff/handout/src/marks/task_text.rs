@@ -7,14 +7,14 @@ use textwrap::{Options, WordSplitter};
 const MAX_LINE_WIDTH: usize = 100;
 
 /// Returns a task as the lines of a comment.
-pub fn task_as_comment(task: &str, indent: usize) -> Vec<String> {
+pub(crate) fn task_as_comment(task: &str, indent: usize) -> Vec<String> {
     let begin = format!("{}// ", " ".repeat(indent));
     let lines = wrapped(&format!("TODO {task}"), MAX_LINE_WIDTH.saturating_sub(begin.len()));
     lines.iter().map(|line| format!("{begin}{line}")).collect()
 }
 
 /// Returns a task as the lines of a `todo!`.
-pub fn task_as_todo(task: &str, indent: usize) -> Vec<String> {
+pub(crate) fn task_as_todo(task: &str, indent: usize) -> Vec<String> {
     let indentation = " ".repeat(indent);
     // The text becomes a string literal, which `todo!` treats as a format string.
     let mut text = task.to_owned();
@@ -40,7 +40,7 @@ fn wrapped(text: &str, width: usize) -> Vec<String> {
 
 /// Joins lines into a file. The file does not begin with a blank line, and never has two blank
 /// lines in a row.
-pub fn join_collapsing_blanks<'l>(lines: impl IntoIterator<Item = &'l str>) -> String {
+pub(crate) fn join_collapsing_blanks<'l>(lines: impl IntoIterator<Item = &'l str>) -> String {
     let mut text = String::new();
     let mut was_blank = true;
     for line in lines {

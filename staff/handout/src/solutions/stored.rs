@@ -11,26 +11,26 @@
 const HEADING: &str = "// ---- ";
 
 #[derive(Debug, PartialEq)]
-pub struct StoredAnswer<'t> {
+pub(super) struct StoredAnswer<'t> {
     pub why: String,
     pub sections: Vec<Section<'t>>,
 }
 
 #[derive(Debug, PartialEq)]
-pub struct Section<'t> {
+pub(super) struct Section<'t> {
     pub file: &'t str,
     pub contents: Contents<'t>,
 }
 
 #[derive(Debug, PartialEq)]
-pub enum Contents<'t> {
+pub(super) enum Contents<'t> {
     Items(String),
     AtTask { item: &'t str, lines: String },
     FromReference(Vec<&'t str>),
     Assumes(Vec<&'t str>),
 }
 
-pub fn read(text: &str) -> Result<StoredAnswer<'_>, String> {
+pub(super) fn read(text: &str) -> Result<StoredAnswer<'_>, String> {
     let lines: Vec<&str> = text.lines().collect();
     let first = lines.iter().position(|line| line.starts_with(HEADING)).unwrap_or(lines.len());
     let (head, rest) = lines.split_at(first);

@@ -6,7 +6,7 @@ use course::Solutions;
 use std::path::Path;
 
 /// Removes these files from the list of an upload, and returns a notice for each.
-pub fn take_notices(upload: &Path, files: &mut SubmittedFiles) -> Vec<String> {
+pub(crate) fn take_notices(upload: &Path, files: &mut SubmittedFiles) -> Vec<String> {
     let is_answers = |path: &Path| path.ends_with(Solutions::FILE);
     let found = files.keys().filter(|path| is_answers(path));
     let notices = found.map(|path| notice(&upload.join(path))).collect();

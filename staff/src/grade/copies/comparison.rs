@@ -18,7 +18,7 @@ const ADVICE: &str = "copied code does not change the points, and the feedback d
                       it. If your handout included that code, add its THROUGH to make grade";
 
 /// Exports the crates that these parts use, and returns the notices about them.
-pub fn prepare(
+pub(crate) fn prepare(
     works: &[Work],
     course: &Course,
     parts: &[&Part],

@@ -6,14 +6,14 @@ use proc_macro2::{TokenStream, TokenTree};
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Fingerprint {
+pub(crate) struct Fingerprint {
     pub token_count: usize,
     sum_of_hashes: u64,
 }
 
 impl Fingerprint {
     /// A file that is not Rust has no tokens.
-    pub fn of(source: &[u8]) -> Fingerprint {
+    pub(crate) fn of(source: &[u8]) -> Fingerprint {
         let mut fingerprint = Fingerprint::default();
         // Recursion could overflow the stack on a student's brackets.
         let mut open = Vec::from_iter(restrictions::tokens(source));
@@ -53,7 +53,7 @@ fn is_semicolon(token: &TokenTree) -> bool {
     matches!(token, TokenTree::Punct(sign) if sign.as_char() == ';')
 }
 
-pub fn hash_of(value: impl Hash) -> u64 {
+pub(crate) fn hash_of(value: impl Hash) -> u64 {
     let mut hasher = DefaultHasher::new();
     value.hash(&mut hasher);
     hasher.finish()

@@ -16,7 +16,7 @@ use std::path::{Path, PathBuf};
 
 /// How many tokens the public files of a submission must have beyond the handout's. The check
 /// `learners` shows that independent solutions stay below this.
-pub const MIN_SOLVED_TOKENS: usize = 100;
+pub(crate) const MIN_SOLVED_TOKENS: usize = 100;
 
 const REFERENCE: &str = "the reference";
 const ANSWERS: &str = "the answers";

@@ -21,7 +21,7 @@ const DETAILS: [(&str, Detail); 6] = [
 
 /// Returns a row for each student: name, points, points of each part, and the reason if some tests
 /// were not run. Further columns follow only if some student has a value in them.
-pub fn to_csv(
+pub(crate) fn to_csv(
     course: &Course,
     grades: &[Grade],
     corrections: &Corrections,

@@ -17,7 +17,7 @@ const EXCUSED: &str = "EX";
 
 /// A student is a position in the roster.
 #[derive(Default)]
-pub struct Comparison<'c> {
+pub(super) struct Comparison<'c> {
     /// The cells that get points.
     pub filled: Vec<FilledCell<'c>>,
     /// Why a student's cells stay as they are, and which cells these are.
@@ -30,7 +30,7 @@ pub struct Comparison<'c> {
     outdated: Vec<Outdated<'c>>,
 }
 
-pub struct FilledCell<'c> {
+pub(crate) struct FilledCell<'c> {
     pub student: usize,
     pub column: usize,
     /// What the roster had.
@@ -70,7 +70,7 @@ struct Outdated<'c> {
 
 /// `before` has the grades as this command found them. `after` has them as they are now, with one
 /// for each listed student.
-pub fn compare<'c>(
+pub(super) fn compare<'c>(
     tables: &'c Tables,
     exports: &'c Exports,
     before: &[Grade],
@@ -200,7 +200,7 @@ fn points(grade: &Grade, part: &Part) -> Result<f64, Kept> {
 
 impl FilledCell<'_> {
     /// Whether the roster does not have these points yet.
-    pub fn is_new(&self) -> bool {
+    pub(crate) fn is_new(&self) -> bool {
         number(self.before) != number(&self.points)
     }
 

@@ -10,12 +10,12 @@ use course::{Course, Part};
 use std::collections::BTreeMap;
 use std::path::Path;
 
-pub const CORRECTIONS_FILE: &str = "corrections.csv";
+pub(crate) const CORRECTIONS_FILE: &str = "corrections.csv";
 
 const HEADINGS: [&str; 5] = ["student", "part", "points", "change", "reason"];
 
 #[derive(Debug, Default)]
-pub struct Corrections {
+pub(crate) struct Corrections {
     /// The corrections by the name of the row, and then of the part.
     by_row: BTreeMap<String, BTreeMap<String, Correction>>,
     /// Names the lines that have the words of a student's name in another order.
@@ -34,7 +34,7 @@ struct Correction {
 
 impl Corrections {
     /// Reads the file in the folder of the grades, if there is one.
-    pub fn read(out: &Path, course: &Course, rows: &[Row]) -> Result<Corrections, String> {
+    pub(crate) fn read(out: &Path, course: &Course, rows: &[Row]) -> Result<Corrections, String> {
         let file = out.join(CORRECTIONS_FILE);
         let mut corrections = Corrections::default();
         if file.symlink_metadata().is_err() {
@@ -84,12 +84,12 @@ impl Corrections {
     }
 
     /// Returns a grade with today's corrections, instead of any earlier ones.
-    pub fn apply(&self, grade: &Grade) -> Grade {
+    pub(crate) fn apply(&self, grade: &Grade) -> Grade {
         self.correct(grade.as_tested())
     }
 
     /// Like [`apply`](Self::apply), and adds the parts that get points without an upload.
-    pub fn apply_to_all_parts(
+    pub(crate) fn apply_to_all_parts(
         &self,
         grade: &Grade,
         course: &Course,
@@ -115,13 +115,13 @@ impl Corrections {
         grade.with_sum()
     }
 
-    pub fn reasons(&self, row: &str, part: &str) -> Option<String> {
+    pub(crate) fn reasons(&self, row: &str, part: &str) -> Option<String> {
         Some(self.of(row, part)?.reasons.join("; "))
     }
 
     /// Names the corrections that may be mistakes. `before` has the grades as this command found
     /// them.
-    pub fn notices(&self, before: &[Grade], after: &[Grade]) -> Vec<String> {
+    pub(crate) fn notices(&self, before: &[Grade], after: &[Grade]) -> Vec<String> {
         let what = format!("these names in {CORRECTIONS_FILE} do not match exactly, so check them");
         let mut notices = Vec::from_iter(notice_of_list(&what, self.loose_matches.clone()));
         for (row, parts) in &self.by_row {

@@ -16,20 +16,20 @@ const FILE: &str = ".exported.json";
 const FORMAT_VERSION: u32 = 1;
 
 /// The points of one part as a gradebook shows them, by the name of the row.
-pub type Points = BTreeMap<String, String>;
+pub(crate) type Points = BTreeMap<String, String>;
 
 /// The settings of `make grade` that write a gradebook again, as names and values.
-pub type Settings = Vec<(String, String)>;
+pub(crate) type Settings = Vec<(String, String)>;
 
 #[derive(Debug, Default, Clone, Serialize, Deserialize)]
-pub struct Exports {
+pub(crate) struct Exports {
     version: u32,
     /// The last export of each part.
     pub parts: BTreeMap<String, Export>,
 }
 
 #[derive(Debug, Default, Clone, Serialize, Deserialize)]
-pub struct Export {
+pub(crate) struct Export {
     pub settings: Settings,
     pub maximum: f64,
     pub points: Points,
@@ -48,7 +48,7 @@ pub struct Export {
 
 /// What a later command recognizes a column by.
 #[derive(Debug, Default, Clone, PartialEq, Serialize, Deserialize)]
-pub struct ColumnName {
+pub(crate) struct ColumnName {
     pub heading: String,
     /// All of Moodle's worksheets have the same heading, but each numbers its participants anew.
     pub participants: Vec<String>,
@@ -61,7 +61,7 @@ fn unrecorded() -> Option<ColumnName> {
 
 impl Exports {
     /// Without a readable record, a command can only compare the points before and after itself.
-    pub fn load(out: &Path) -> Exports {
+    pub(crate) fn load(out: &Path) -> Exports {
         let bytes = fs::read(out.join(FILE)).unwrap_or_default();
         let exports: Option<Exports> = serde_json::from_slice(&bytes).ok();
         let mut exports = exports.filter(|it| it.version == FORMAT_VERSION).unwrap_or_default();
@@ -74,7 +74,7 @@ impl Exports {
     }
 
     /// Returns the numbers that gradebooks have had for these parts, in the cell of a row.
-    pub fn written(&self, parts: &[&Part], row: &str) -> BTreeSet<String> {
+    pub(crate) fn written(&self, parts: &[&Part], row: &str) -> BTreeSet<String> {
         let exports = Vec::from_iter(parts.iter().filter_map(|part| self.parts.get(&part.name)));
         let written = exports.iter().filter_map(|export| export.written.get(row)).flatten();
         // A record of 2027.1 or earlier has only the points of its last gradebook.
@@ -83,21 +83,21 @@ impl Exports {
         written.cloned().chain(last.map(format_points)).collect()
     }
 
-    pub fn save(mut self, out: &Path) -> Result<(), String> {
+    pub(crate) fn save(mut self, out: &Path) -> Result<(), String> {
         self.version = FORMAT_VERSION;
         let text = serde_json::to_string(&self).map_err(|error| error.to_string())?;
         replace_file(&out.join(FILE), text)
     }
 }
 
-pub fn points_of(part: &str, grades: &[Grade]) -> Points {
+pub(crate) fn points_of(part: &str, grades: &[Grade]) -> Points {
     let points =
         |grade: &Grade| Some((grade.name.clone(), format_points(grade.part(part)?.score?)));
     grades.iter().filter_map(points).collect()
 }
 
 /// Returns the command that writes a gradebook with these settings, and tests nobody.
-pub fn command(settings: &Settings, out: &Path) -> String {
+pub(crate) fn command(settings: &Settings, out: &Path) -> String {
     let mut command = format!("make grade OUT={}", quoted(&out.to_string_lossy()));
     for (name, value) in settings {
         command += &format!(" {name}={}", quoted(value));

@@ -14,7 +14,7 @@ const FILE: &str = ".before.json";
 
 /// The points that the staff have last been shown. A command saves each grade at once, but prints
 /// its notices at the end, so an interrupted one leaves these points to the next.
-pub struct Baseline {
+pub(crate) struct Baseline {
     file: PathBuf,
     saved: Vec<SavedPoints>,
 }
@@ -30,7 +30,7 @@ struct SavedPoints {
 }
 
 impl Baseline {
-    pub fn begin(out: &Path, grades: &[Grade]) -> Result<Baseline, String> {
+    pub(crate) fn begin(out: &Path, grades: &[Grade]) -> Result<Baseline, String> {
         let file = out.join(FILE);
         let left = fs::read(&file).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
         let mut saved: Vec<SavedPoints> = left.unwrap_or_default();
@@ -46,7 +46,7 @@ impl Baseline {
         Ok(Baseline { file, saved })
     }
 
-    pub fn notice(&self, grades: &[Grade]) -> Option<String> {
+    pub(crate) fn notice(&self, grades: &[Grade]) -> Option<String> {
         let fall = |saved: &SavedPoints| {
             let grade = grades.iter().find(|it| it.name == saved.row && !it.is_unreadable())?;
             let now = grade.part(&saved.part);
@@ -70,7 +70,7 @@ impl Baseline {
     }
 
     /// Called after the notice is printed.
-    pub fn end(&self) {
+    pub(crate) fn end(&self) {
         // If the file stays, the next command repeats the notice.
         let _ = fs::remove_file(&self.file);
     }

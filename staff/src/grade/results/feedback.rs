@@ -9,10 +9,10 @@ use std::io::{self, Cursor, Write};
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
-pub const FEEDBACK_FILE: &str = "feedback.zip";
+pub(crate) const FEEDBACK_FILE: &str = "feedback.zip";
 
 /// Returns the archive for the uploads of a part, and a notice if it leaves students out.
-pub fn archive(grades: &[&Grade], part: &Part) -> io::Result<(Vec<u8>, Option<String>)> {
+pub(super) fn archive(grades: &[&Grade], part: &Part) -> io::Result<(Vec<u8>, Option<String>)> {
     let mut by_upload: BTreeMap<&String, Vec<&Grade>> = BTreeMap::new();
     for grade in grades {
         if let Some(name) = grade.part(&part.name).and_then(|it| it.upload.as_ref()?.names.first())

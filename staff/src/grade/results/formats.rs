@@ -7,7 +7,7 @@ use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 use serde_json::{Value, json};
 use std::fmt::Write;
 
-pub fn to_markdown(grade: &Grade) -> String {
+pub(crate) fn to_markdown(grade: &Grade) -> String {
     let mut text = format!(
         "# {}: {}\n",
         escape_markdown(&grade.name),
@@ -88,7 +88,7 @@ fn reason_line(score: Option<f64>, reason: &str) -> String {
 }
 
 /// JUnit XML, with a suite for each part.
-pub fn to_junit(grade: &Grade) -> Result<String, String> {
+pub(crate) fn to_junit(grade: &Grade) -> Result<String, String> {
     let mut report = Report::new(grade.name.clone());
     for part in &grade.parts {
         let mut suite = TestSuite::new(part.part.clone());
@@ -118,7 +118,7 @@ pub fn to_junit(grade: &Grade) -> Result<String, String> {
 /// `results.json` of a Gradescope autograder. If the points are unknown, it has no score. The
 /// exception is an upload that the student can correct, because Gradescope needs a score to show
 /// the reason.
-pub fn to_gradescope(grade: &Grade) -> Value {
+pub(crate) fn to_gradescope(grade: &Grade) -> Value {
     if grade.score.is_none() {
         let mut results = json!({ "output": grade.why_not_run(), "output_format": "text" });
         if grade.needs_review {

@@ -11,12 +11,12 @@ use course::Part;
 use course::format_points;
 use std::collections::BTreeSet;
 
-pub const GRADEBOOK_FILE: &str = "gradebook.csv";
+pub(crate) const GRADEBOOK_FILE: &str = "gradebook.csv";
 
 const POINTS: &[&str] = &["points", "Grade", "Score", "Bewertung", "成绩"];
 const MAXIMUM: &[&str] = &["Maximum grade", "Bestwertung", "最高分", "最高成绩"];
 
-pub struct Gradebook<'g> {
+pub(crate) struct Gradebook<'g> {
     pub roster: &'g Roster,
     /// The roster, with a column for the points if it had none.
     table: Table,
@@ -26,14 +26,14 @@ pub struct Gradebook<'g> {
 }
 
 /// A column that gets the sum of its parts.
-pub struct Column<'g> {
+pub(crate) struct Column<'g> {
     pub position: usize,
     pub parts: Vec<&'g Part>,
 }
 
 impl<'g> Gradebook<'g> {
     /// Chooses the columns for these parts. `heading` is the one that the staff have named.
-    pub fn new(
+    pub(crate) fn new(
         roster: &'g Roster,
         parts: &[&'g Part],
         heading: Option<&str>,
@@ -81,7 +81,7 @@ impl<'g> Gradebook<'g> {
     }
 
     /// Says which column gets which parts.
-    pub fn summary(&self) -> String {
+    pub(crate) fn summary(&self) -> String {
         let of_column = |Column { position, parts }: &Column| {
             let names = Vec::from_iter(parts.iter().map(|part| part.name.as_str())).join(" + ");
             format!("{names} in the column {:?}", self.heading(*position))
@@ -90,7 +90,7 @@ impl<'g> Gradebook<'g> {
     }
 
     /// Warns of each column whose maximum in the service is not that of its parts.
-    pub fn notices_of_maximums(&self, points_for: impl Fn(&Part) -> f64) -> Vec<String> {
+    pub(crate) fn notices_of_maximums(&self, points_for: impl Fn(&Part) -> f64) -> Vec<String> {
         let notice = |Column { position, parts }: &Column| {
             let ours = format_points(parts.iter().map(|part| points_for(part)).sum());
             let theirs = format_points(self.maximum(*position)?);
@@ -106,16 +106,16 @@ impl<'g> Gradebook<'g> {
         self.columns.iter().filter_map(notice).collect()
     }
 
-    pub fn heading(&self, column: usize) -> &str {
+    pub(crate) fn heading(&self, column: usize) -> &str {
         &self.table.headings[column]
     }
 
     /// Returns what the roster has in a student's cell.
-    pub fn cell(&self, student: usize, column: usize) -> &str {
+    pub(crate) fn cell(&self, student: usize, column: usize) -> &str {
         self.table.rows[self.roster.rows[student]][column].trim()
     }
 
-    pub fn is_of_service(&self) -> bool {
+    pub(crate) fn is_of_service(&self) -> bool {
         self.roster.service.is_some()
     }
 
@@ -129,7 +129,7 @@ impl<'g> Gradebook<'g> {
 
     /// Returns the file. An import writes every cell, and would undo what has changed since the
     /// export. So the file has no other grades, and for a service no row without new points.
-    pub fn filled(&self, cells: &[FilledCell]) -> Result<String, String> {
+    pub(crate) fn filled(&self, cells: &[FilledCell]) -> Result<String, String> {
         let mut table = self.table.clone();
         let is_plain = !self.is_of_service();
         if !is_plain {

@@ -9,7 +9,7 @@ use crate::grade::spreadsheet::number;
 use crate::grade::{notice_of_list, shown};
 
 /// Names the corrections that may never reach the service. Forgets those that a roster shows.
-pub fn notices(
+pub(super) fn notices(
     tables: &Tables,
     gradebook: &Gradebook,
     exports: &mut Exports,

@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 
 const RECORD_FILE: &str = ".staff-written.json";
 
-pub struct OwnFiles {
+pub(crate) struct OwnFiles {
     folder: PathBuf,
     /// The checksum of each file as grading wrote it, by name.
     written: BTreeMap<String, u32>,
@@ -22,18 +22,18 @@ pub struct OwnFiles {
 
 impl OwnFiles {
     /// Without a readable record, no file counts as grading's own.
-    pub fn in_folder(folder: &Path) -> OwnFiles {
+    pub(crate) fn in_folder(folder: &Path) -> OwnFiles {
         let record = fs::read(folder.join(RECORD_FILE)).unwrap_or_default();
         let written = serde_json::from_slice(&record).unwrap_or_default();
         OwnFiles { folder: folder.to_owned(), written, copies: Vec::new() }
     }
 
     /// Ensures that a file is copied before it is replaced, whoever wrote it.
-    pub fn disown(&mut self, name: &str) {
+    pub(crate) fn disown(&mut self, name: &str) {
         self.written.remove(name);
     }
 
-    pub fn write(&mut self, name: &str, text: impl AsRef<[u8]>) -> Result<(), String> {
+    pub(crate) fn write(&mut self, name: &str, text: impl AsRef<[u8]>) -> Result<(), String> {
         let text = text.as_ref();
         let file = self.folder.join(name);
         let present = match fs::read(&file) {
@@ -56,7 +56,7 @@ impl OwnFiles {
     }
 
     /// Renames a file that must no longer be used, if it exists. Returns its new path.
-    pub fn set_aside(&self, name: &str) -> Result<Option<PathBuf>, String> {
+    pub(crate) fn set_aside(&self, name: &str) -> Result<Option<PathBuf>, String> {
         let file = self.folder.join(name);
         let copy = self.free_copy(name);
         match fs::rename(&file, &copy) {
@@ -79,7 +79,7 @@ fn checksum(bytes: &[u8]) -> u32 {
 }
 
 /// Returns one notice for all copies, or `None` if there are none.
-pub fn notice_of_copies(copies: &[PathBuf]) -> Option<String> {
+pub(crate) fn notice_of_copies(copies: &[PathBuf]) -> Option<String> {
     let first = copies.first()?.display();
     let more = match copies.len() - 1 {
         0 => String::new(),

@@ -10,13 +10,13 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The name of the table of a class, which is next to the students' folders.
-pub const TABLE_FILE: &str = "grades.csv";
+pub(crate) const TABLE_FILE: &str = "grades.csv";
 
 /// The version of `grade.json`. The earliest files name no version, and have the same format.
 const FORMAT_VERSION: u32 = 1;
 
 /// Reads a saved grade. The error continues a sentence that begins with the file's name.
-pub fn load_grade(folder: &Path) -> Result<Grade, String> {
+pub(crate) fn load_grade(folder: &Path) -> Result<Grade, String> {
     let json = read_json(folder)?;
     match json.get("version").filter(|version| **version != FORMAT_VERSION) {
         Some(version) => {
@@ -37,7 +37,7 @@ fn damaged(error: serde_json::Error) -> String {
 }
 
 /// Refuses a folder with grades of another edition, whose parts have the same names as ours.
-pub fn check_edition(out: &Path) -> Result<(), String> {
+pub(crate) fn check_edition(out: &Path) -> Result<(), String> {
     let ours = course::edition().name();
     for name in saved_names(out) {
         let Ok(json) = read_json(&out.join(&name)) else { continue };
@@ -66,7 +66,7 @@ fn saved_names(out: &Path) -> Vec<String> {
 }
 
 /// Returns all grades in a folder. If one cannot be read, it has no parts, and its reason says why.
-pub fn load_all(out: &Path) -> Vec<Grade> {
+pub(crate) fn load_all(out: &Path) -> Vec<Grade> {
     let load = |name: String| match load_grade(&out.join(&name)) {
         Ok(grade) => Grade { name, ..grade },
         Err(why) => unreadable_grade(&name, &why),
@@ -75,7 +75,7 @@ pub fn load_all(out: &Path) -> Vec<Grade> {
 }
 
 /// Returns these grades, and the saved ones of other students.
-pub fn merge_with_saved(saved: Vec<Grade>, grades: Vec<Grade>) -> Vec<Grade> {
+pub(crate) fn merge_with_saved(saved: Vec<Grade>, grades: Vec<Grade>) -> Vec<Grade> {
     let named = saved.into_iter().chain(grades).map(|grade| (grade.name.clone(), grade));
     BTreeMap::from_iter(named).into_values().collect()
 }
@@ -88,7 +88,11 @@ fn unreadable_grade(name: &str, why: &str) -> Grade {
 /// Writes the files of a student, and returns the copies of files that were in the way. `whole`
 /// includes the parts of earlier commands. The files for Gradescope and similar services contain
 /// only the `latest` parts, because each belongs to one assignment.
-pub fn save_grade(folder: &Path, latest: &Grade, whole: &Grade) -> Result<Vec<PathBuf>, String> {
+pub(crate) fn save_grade(
+    folder: &Path,
+    latest: &Grade,
+    whole: &Grade,
+) -> Result<Vec<PathBuf>, String> {
     let pretty = |value: &Value| format!("{value:#}\n");
     let mut files = OwnFiles::in_folder(folder);
     if load_grade(folder).is_err() {

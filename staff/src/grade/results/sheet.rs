@@ -16,10 +16,10 @@ use std::collections::BTreeMap;
 use unknown::why_unknown;
 
 /// The reason of a part that has points only because of a correction.
-pub const NO_UPLOAD: &str = "no upload";
+pub(crate) const NO_UPLOAD: &str = "no upload";
 
 #[derive(Debug, Default, Clone, PartialEq, Serialize, Deserialize)]
-pub struct Grade {
+pub(crate) struct Grade {
     /// The name of the row, and of its folder.
     pub name: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -42,7 +42,7 @@ pub struct Grade {
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub struct PartGrade {
+pub(crate) struct PartGrade {
     pub part: String,
     pub title: String,
     /// A hash of everything that the points depend on. The same key means the same points.
@@ -73,21 +73,21 @@ pub struct PartGrade {
 
 /// The result of a punctual upload that a late one has replaced, or the reverse.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub struct Replaced {
+pub(crate) struct Replaced {
     pub upload: Origin,
     pub score: Option<f64>,
 }
 
 /// Marks a score that the staff have changed.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
-pub struct Corrected {
+pub(crate) struct Corrected {
     /// The points that the tests gave.
     pub from: Option<f64>,
 }
 
 /// The grade for a test. If the part counts as a whole, this is 0 of 0 points.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub struct TestGrade {
+pub(crate) struct TestGrade {
     pub test: String,
     pub title: String,
     pub score: f64,
@@ -107,10 +107,10 @@ pub struct TestGrade {
 
 /// The results of a part's tests on real threads, in simulation or both, or the reason why the
 /// tests were not run.
-pub type PartResults = Result<Vec<Results>, NoResults>;
+pub(crate) type PartResults = Result<Vec<Results>, NoResults>;
 
 #[derive(Debug, Clone, PartialEq)]
-pub enum NoResults {
+pub(crate) enum NoResults {
     /// The submission is at fault, and gets 0 points.
     Refused(String),
     /// Like `Refused`, with the compiler's errors.
@@ -123,13 +123,13 @@ pub enum NoResults {
 
 impl Grade {
     /// Whether the points are unknown, because the saved grade cannot be read.
-    pub fn is_unreadable(&self) -> bool {
+    pub(crate) fn is_unreadable(&self) -> bool {
         self.parts.is_empty() && self.reason.is_some()
     }
 
     /// Returns the grade for the results of each part, without a key. If the tests ran both on real
     /// threads and in simulation, the lower share of passing runs counts.
-    pub fn new<'f>(
+    pub(crate) fn new<'f>(
         name: &str,
         course: &Course,
         rules: &GradingRules,
@@ -150,7 +150,7 @@ impl Grade {
     }
 
     /// Returns the grade that is the sum of these parts, without a key or a reason.
-    pub fn of_parts(name: &str, parts: Vec<PartGrade>) -> Grade {
+    pub(crate) fn of_parts(name: &str, parts: Vec<PartGrade>) -> Grade {
         Grade {
             name: name.to_owned(),
             score: parts.iter().map(|part| part.score).sum(),
@@ -161,21 +161,26 @@ impl Grade {
     }
 
     /// Returns the grade of a submission that was not run, with the reason.
-    pub fn not_run(name: &str, course: &Course, rules: &GradingRules, reason: NoResults) -> Grade {
+    pub(crate) fn not_run(
+        name: &str,
+        course: &Course,
+        rules: &GradingRules,
+        reason: NoResults,
+    ) -> Grade {
         let found = Err(reason);
         let grade = Grade::new(name, course, rules, |_| &found);
         Grade { reason: grade.common_reason(), ..grade }
     }
 
     /// Returns the reason why no part was run, if it is the same for all of them.
-    pub fn common_reason(&self) -> Option<String> {
+    pub(crate) fn common_reason(&self) -> Option<String> {
         let first = &self.parts.first()?.reason;
         first.clone().filter(|_| self.parts.iter().all(|part| part.reason == *first))
     }
 
     /// Says in one line why something was not run. The line names the parts, unless the reason is
     /// the same for all.
-    pub fn why_not_run(&self) -> Option<String> {
+    pub(crate) fn why_not_run(&self) -> Option<String> {
         let mut reasons: Vec<(&str, Vec<&str>)> = Vec::new();
         for part in &self.parts {
             let Some(reason) = part.reason.as_deref() else { continue };
@@ -194,7 +199,11 @@ impl Grade {
 }
 
 /// Returns the tests of a part that can still earn points after these results.
-pub fn tests_that_can_score(part: &Part, rules: &GradingRules, found: &[Results]) -> Vec<String> {
+pub(crate) fn tests_that_can_score(
+    part: &Part,
+    rules: &GradingRules,
+    found: &[Results],
+) -> Vec<String> {
     if why_unknown(part, rules, found).is_some() {
         return Vec::new();
     }
@@ -211,7 +220,7 @@ pub fn tests_that_can_score(part: &Part, rules: &GradingRules, found: &[Results]
 
 impl PartGrade {
     /// Whether all tests ran and passed, whatever the points are.
-    pub fn has_passed(&self) -> bool {
+    pub(crate) fn has_passed(&self) -> bool {
         self.reason.is_none() && self.tests.iter().all(TestGrade::has_passed)
     }
 
@@ -275,7 +284,7 @@ impl PartGrade {
     }
 
     /// The key keeps this part out of the results of another assignment.
-    pub fn without_upload(part: &Part, possible: f64) -> PartGrade {
+    pub(crate) fn without_upload(part: &Part, possible: f64) -> PartGrade {
         let blank = PartGrade::blank(part, &GradingRules::default());
         PartGrade {
             key: NO_UPLOAD.to_owned(),
@@ -310,7 +319,7 @@ impl PartGrade {
 }
 
 impl TestGrade {
-    pub fn has_passed(&self) -> bool {
+    pub(crate) fn has_passed(&self) -> bool {
         self.runs > 0 && self.passed == self.runs
     }
 

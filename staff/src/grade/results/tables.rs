@@ -20,7 +20,7 @@ use course::{Course, Part};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-pub struct Tables<'t> {
+pub(crate) struct Tables<'t> {
     pub course: &'t Course,
     pub rules: &'t GradingRules,
     pub out: &'t Path,
@@ -38,7 +38,7 @@ pub struct Tables<'t> {
 }
 
 #[derive(Default)]
-pub struct Written {
+pub(crate) struct Written {
     /// The copies of files that were in the way.
     pub copies: Vec<PathBuf>,
     pub notices: Vec<String>,
@@ -48,7 +48,7 @@ pub struct Written {
 
 impl Tables<'_> {
     /// `before` has the grades as this command found them, and `graded` as its tests left them.
-    pub fn write(&self, before: &[Grade], graded: &[Grade]) -> Result<Written, String> {
+    pub(crate) fn write(&self, before: &[Grade], graded: &[Grade]) -> Result<Written, String> {
         let mut written = Written::default();
         let grades = self.correct(graded, &mut written.copies)?;
         written.notices = self.corrections.notices(before, &grades);
@@ -82,12 +82,12 @@ impl Tables<'_> {
     }
 
     /// Whether this command's gradebook is for this part.
-    pub fn exports(&self, part: &Part) -> bool {
+    pub(crate) fn exports(&self, part: &Part) -> bool {
         self.gradebook.is_some() && self.parts.iter().any(|it| it.name == part.name)
     }
 
     /// Returns the grades in the order of the roster's students.
-    pub fn listed_grades<'g>(&self, grades: &'g [Grade]) -> Vec<&'g Grade> {
+    pub(crate) fn listed_grades<'g>(&self, grades: &'g [Grade]) -> Vec<&'g Grade> {
         let by_name: BTreeMap<_, _> = grades.iter().map(|grade| (&grade.name, grade)).collect();
         self.listed.iter().map(|row| by_name[&row.name]).collect()
     }

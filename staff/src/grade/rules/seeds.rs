@@ -20,7 +20,7 @@ const DRAWN: Range<u64> = 1_000_000_000..900_000_000_000_000;
 
 /// Reads the seeds of these parts from the folder of the grades, and draws those that it lacks.
 /// The parts in `graded` have been graded with seeds, so they must have theirs.
-pub fn first_seeds(
+pub(crate) fn first_seeds(
     course: &Course,
     parts: &[&Part],
     graded: &[&str],
@@ -59,7 +59,7 @@ pub fn first_seeds(
 }
 
 /// Keeps other users of the machine out of everything that contains a seed.
-pub fn protect(out: &Path, folders: &[&str]) -> Result<(), String> {
+pub(crate) fn protect(out: &Path, folders: &[&str]) -> Result<(), String> {
     for folder in folders.iter().map(|name| out.join(name)) {
         fs::create_dir_all(&folder).map_err(about(&folder))?;
         set_mode(&folder, 0o700)?;

@@ -9,14 +9,14 @@ use toml::Value;
 
 /// Decodes UTF-8, or UTF-16 with a byte order mark. Only comments can contain anything but ASCII,
 /// so those in another encoding, such as GBK, do no harm.
-pub fn decode(bytes: &[u8]) -> String {
+pub(super) fn decode(bytes: &[u8]) -> String {
     let (text, ..) = UTF_8.decode(bytes);
     text.replace("\r\n", "\n").replace('\r', "\n")
 }
 
 /// Returns the message of an error. If its line has a character that only looks right, such as a
 /// curly quote or a full-width sign, the message names it.
-pub fn explain(text: &str, error: &toml::de::Error) -> String {
+pub(super) fn explain(text: &str, error: &toml::de::Error) -> String {
     let before = error.span().and_then(|span| text.get(..span.start));
     let line = before.and_then(|before| text.lines().nth(before.matches('\n').count()));
     let code = line.and_then(|line| line.split('#').next()).unwrap_or_default();
@@ -27,7 +27,7 @@ pub fn explain(text: &str, error: &toml::de::Error) -> String {
 }
 
 /// Reads `["2A", 3]`, `"2A 2B"` or `2`.
-pub fn names<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<String>, D::Error> {
+pub(super) fn names<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<String>, D::Error> {
     let names = match Value::deserialize(from)? {
         Value::Array(values) => values.into_iter().map(as_text).collect(),
         value => as_text(value).map(|text| {
@@ -38,13 +38,15 @@ pub fn names<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<String>, D::Error
 }
 
 /// Reads `"7000..8000"`, `"100"` or `100`.
-pub fn seeds<'de, D: Deserializer<'de>>(from: D) -> Result<Option<String>, D::Error> {
+pub(super) fn seeds<'de, D: Deserializer<'de>>(from: D) -> Result<Option<String>, D::Error> {
     let expected = || D::Error::custom("expected a count or a range, such as \"7000..8000\"");
     as_text(Value::deserialize(from)?).map(Some).ok_or_else(expected)
 }
 
 /// Reads a time with its zone, in quotes or without them.
-pub fn time<'de, D: Deserializer<'de>>(from: D) -> Result<Option<DateTime<FixedOffset>>, D::Error> {
+pub(super) fn time<'de, D: Deserializer<'de>>(
+    from: D,
+) -> Result<Option<DateTime<FixedOffset>>, D::Error> {
     let time = as_text(Value::deserialize(from)?).and_then(|text| text.parse().ok());
     let expected = "expected a time with its zone, such as 2027-02-01T23:59:59-05:00";
     time.map(Some).ok_or_else(|| D::Error::custom(expected))

@@ -9,7 +9,7 @@ use crate::grade::uploads::upload_names::{ExportedName, Service, personal_words}
 const MIN_ID_LENGTH: usize = 3;
 
 #[derive(Debug, Default)]
-pub struct Clue {
+pub(crate) struct Clue {
     /// The name as it is written.
     pub text: String,
     /// The text without ids, and without words such as `raft`.
@@ -29,7 +29,7 @@ pub struct Clue {
 }
 
 impl Clue {
-    pub fn of_person(person: &Person) -> Clue {
+    pub(crate) fn of_person(person: &Person) -> Clue {
         Clue {
             text: person.name.clone(),
             name: person.name.clone(),
@@ -42,14 +42,14 @@ impl Clue {
     }
 
     /// A student may have joined Gradescope with a private address.
-    pub fn of_submitter(person: &Person) -> Clue {
+    pub(crate) fn of_submitter(person: &Person) -> Clue {
         let mut clue = Clue::of_person(person);
         clue.deciding_ids.retain(|id| !is_address(id));
         clue
     }
 
     /// A service's own number may be unknown to the roster, so a name is enough there.
-    pub fn of_export(exported: &ExportedName) -> Clue {
+    pub(crate) fn of_export(exported: &ExportedName) -> Clue {
         let Person { name, ids } = exported.person();
         let named = Clue { text: name.clone(), name, ..Clue::default() };
         match exported.service {
@@ -61,7 +61,7 @@ impl Clue {
     }
 
     /// Reads a name that a person chose, such as `1001_Ann_Li-raft.zip`.
-    pub fn of_name(upload: &str) -> Clue {
+    pub(crate) fn of_name(upload: &str) -> Clue {
         let text = name_without_archive_ending(upload.as_ref());
         let has_digit = |word: &String| word.contains(|it: char| it.is_ascii_digit());
         let mut inner_ids = personal_words(&text);
@@ -91,19 +91,19 @@ impl Clue {
     }
 
     /// Whether a namesake is another person, because their id differs.
-    pub fn excludes(&self, namesake: &Person) -> bool {
+    pub(crate) fn excludes(&self, namesake: &Person) -> bool {
         have_same_kind(&self.deciding_ids, &namesake.ids)
     }
 
     /// Whether a service and the roster both have an id of one kind for a namesake, such as an
     /// address. The caller has found that none of the ids are equal.
-    pub fn has_other_id_than(&self, namesake: &Person) -> bool {
+    pub(crate) fn has_other_id_than(&self, namesake: &Person) -> bool {
         self.is_real_name && have_same_kind(&self.ids, &namesake.ids)
     }
 
     /// Whether it matters that a person with an equal id has another name. A second equal id
     /// settles the question, and one list may have the name in Chinese and the other in Pinyin.
-    pub fn name_mismatch_matters(&self, person: &Person) -> bool {
+    pub(crate) fn name_mismatch_matters(&self, person: &Person) -> bool {
         let ours = letters(&self.name);
         let theirs = letters(&person.name);
         let is_latin = |name: &str| name.contains(|it: char| it.is_ascii_alphabetic());
@@ -114,7 +114,7 @@ impl Clue {
     }
 
     /// Ids of different kinds may be equal by chance. Then the names have nothing in common.
-    pub fn contradicts(&self, person: &Person) -> bool {
+    pub(crate) fn contradicts(&self, person: &Person) -> bool {
         let shares_word =
             has_word_of(&self.name, &person.name) || has_word_of(&person.name, &self.name);
         self.name_mismatch_matters(person) && !shares_word

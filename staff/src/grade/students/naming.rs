@@ -9,7 +9,7 @@ use crate::grade::uploads::files::name_without_archive_ending;
 use crate::grade::uploads::upload_names::{ExportedName, names_nobody};
 
 /// What a command knows about the names of its students.
-pub struct KnownNames<'k> {
+pub(crate) struct KnownNames<'k> {
     pub roster: Option<&'k Roster>,
     /// The saved rows, and the student whom the command names.
     pub rows: Vec<Row>,
@@ -18,7 +18,7 @@ pub struct KnownNames<'k> {
 impl KnownNames<'_> {
     /// Whether a folder or an archive with only one entry is a class with one student. Otherwise,
     /// it is that student's own upload.
-    pub fn is_class_of_one(&self, folder: &str, entry: &str) -> Result<bool, String> {
+    pub(crate) fn is_class_of_one(&self, folder: &str, entry: &str) -> Result<bool, String> {
         match self.roster {
             Some(roster) if roster.is_export_of_one(folder, entry) => return Ok(true),
             Some(roster) if roster.lists(folder) => return Ok(false),
@@ -47,7 +47,7 @@ impl KnownNames<'_> {
 
 /// The next upload with such a name would replace this student's grade. Gradescope gives every
 /// upload the same name, but its script removes the row first.
-pub fn refuse_nameless(works: &[Work], saved: &[Grade]) -> Result<(), String> {
+pub(crate) fn refuse_nameless(works: &[Work], saved: &[Grade]) -> Result<(), String> {
     let is_taken = |name: &str| name == GRADESCOPE_FOLDER && saved.iter().any(|it| it.name == name);
     let is_nameless = |name: &str| names_nobody(name) || is_taken(name);
     let mut rows = works.iter().flat_map(|work| &work.rows);

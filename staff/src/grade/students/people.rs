@@ -10,30 +10,30 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 #[derive(Debug, Default, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Person {
+pub(crate) struct Person {
     pub name: String,
     /// Numbers, logins and addresses, the most important first.
     pub ids: Vec<String>,
 }
 
 impl Person {
-    pub fn new(name: &str, ids: impl IntoIterator<Item = impl AsRef<str>>) -> Person {
+    pub(crate) fn new(name: &str, ids: impl IntoIterator<Item = impl AsRef<str>>) -> Person {
         let clean = |text: &str| escape_control_characters(&composed(text.trim()));
         let ids = ids.into_iter().map(|id| clean(id.as_ref())).filter(|id| !id.is_empty());
         Person { name: clean(name), ids: ids.collect() }
     }
 
-    pub fn id(&self) -> &str {
+    pub(crate) fn id(&self) -> &str {
         self.ids.first().map_or("", String::as_str)
     }
 
     /// A saved grade may have the name with decomposed accents.
-    pub fn is(&self, other: &Person) -> bool {
+    pub(crate) fn is(&self, other: &Person) -> bool {
         Person::new(&self.name, &self.ids) == Person::new(&other.name, &other.ids)
     }
 
     /// Returns a name that any file system can store: `Ames-Alice_11`.
-    pub fn folder_name(&self) -> String {
+    pub(crate) fn folder_name(&self) -> String {
         const MAX_CHARS: usize = 30;
         let plain = |text: &str| words(text).join("-").chars().take(MAX_CHARS).collect::<String>();
         let id = self.id().split('@').next().unwrap_or_default();
@@ -53,23 +53,23 @@ impl fmt::Display for Person {
 
 /// The students whom a name identifies: none, one, or the members of a group.
 #[derive(Debug, Default, Clone, PartialEq)]
-pub struct Match {
+pub(crate) struct Match {
     pub students: Vec<usize>,
     /// Whether the staff must check the match.
     pub is_loose: bool,
 }
 
 impl Match {
-    pub fn certain(students: impl IntoIterator<Item = usize>) -> Match {
+    pub(crate) fn certain(students: impl IntoIterator<Item = usize>) -> Match {
         Match { students: Vec::from_iter(students), is_loose: false }
     }
 
-    pub fn loose(students: impl IntoIterator<Item = usize>) -> Match {
+    pub(crate) fn loose(students: impl IntoIterator<Item = usize>) -> Match {
         let students = Vec::from_iter(students);
         Match { is_loose: !students.is_empty(), students }
     }
 
-    pub fn is_nobody(&self) -> bool {
+    pub(crate) fn is_nobody(&self) -> bool {
         self.students.is_empty()
     }
 }
@@ -79,7 +79,7 @@ type Students = BTreeSet<usize>;
 
 /// The students of a class, who are known by their position.
 #[derive(Debug, Default)]
-pub struct People {
+pub(crate) struct People {
     pub all: Vec<Person>,
     by_id: BTreeMap<String, Students>,
     /// The keys are the loose spellings of each name.
@@ -87,7 +87,7 @@ pub struct People {
 }
 
 impl People {
-    pub fn new(all: Vec<Person>) -> People {
+    pub(crate) fn new(all: Vec<Person>) -> People {
         let mut people = People::default();
         for (position, person) in all.iter().enumerate() {
             for id in &person.ids {
@@ -102,7 +102,7 @@ impl People {
 
     /// Returns the only student who fits, if any does. The error continues a sentence that begins
     /// with the source of the clue.
-    pub fn find(&self, clue: &Clue) -> Result<Match, String> {
+    pub(crate) fn find(&self, clue: &Clue) -> Result<Match, String> {
         let named = self.with_name(clue);
         let with_id = self.with_any_id(&clue.ids);
         let with_inner_id = self.with_any_id(&clue.inner_ids);
@@ -201,7 +201,7 @@ impl People {
         }
     }
 
-    pub fn list(&self, students: impl IntoIterator<Item = usize>) -> String {
+    pub(crate) fn list(&self, students: impl IntoIterator<Item = usize>) -> String {
         Vec::from_iter(students.into_iter().map(|it| self.all[it].to_string())).join(" and ")
     }
 }

@@ -1,7 +1,7 @@
 //! The list of a class: Canvas's gradebook, Moodle's grading worksheet, or a plain table of ids and
 //! names. docs/grading.md names the sources of these formats.
 
-pub mod moodle;
+pub(crate) mod moodle;
 
 use crate::grade::names::are_equivalent;
 use crate::grade::spreadsheet::{Table, cell};
@@ -40,10 +40,10 @@ const FIRST_NAMES: &[&str] = &["First name", "Vorname"];
 const LAST_NAMES: &[&str] = &["Last name", "Surname", "Nachname"];
 
 /// Canvas's row below the headings, in any language.
-pub const POINTS_POSSIBLE: &str = "Points Possible";
+pub(crate) const POINTS_POSSIBLE: &str = "Points Possible";
 
 #[derive(Debug)]
-pub struct Roster {
+pub(crate) struct Roster {
     pub table: Table,
     /// `None` for a plain table.
     pub service: Option<Service>,
@@ -59,11 +59,11 @@ pub struct Roster {
 }
 
 impl Roster {
-    pub fn read(file: &Path) -> Result<Roster, String> {
+    pub(crate) fn read(file: &Path) -> Result<Roster, String> {
         Roster::of(Table::read(file)?).map_err(about(file))
     }
 
-    pub fn of(table: Table) -> Result<Roster, String> {
+    pub(crate) fn of(table: Table) -> Result<Roster, String> {
         let service = service_of(&table);
         let is_moodle = service == Some(Service::Moodle);
         let mut ids: Vec<usize> = IDS.iter().filter_map(|it| table.column(&[it])).collect();
@@ -118,7 +118,7 @@ impl Roster {
 
     /// Returns the students whom the name of an upload identifies. Only Moodle names a whole team.
     /// The error continues a sentence that begins with the name.
-    pub fn owners_of(&self, upload: &str) -> Result<Match, String> {
+    pub(crate) fn owners_of(&self, upload: &str) -> Result<Match, String> {
         let find = |clue| self.people.find(&clue);
         let Some(exported) = ExportedName::parse(upload) else {
             return find(Clue::of_name(upload));
@@ -135,20 +135,20 @@ impl Roster {
     }
 
     /// Whether the name of an upload fits at least one student.
-    pub fn lists(&self, upload: &str) -> bool {
+    pub(crate) fn lists(&self, upload: &str) -> bool {
         !self.owners_of(upload).is_ok_and(|owners| owners.is_nobody())
     }
 
     /// Whether a folder or archive with only one entry is an export of that entry's student. A
     /// student's own upload stays theirs, unless it matches loosely and a service named the entry.
-    pub fn is_export_of_one(&self, folder: &str, entry: &str) -> bool {
+    pub(crate) fn is_export_of_one(&self, folder: &str, entry: &str) -> bool {
         let is_exact = self.owners_of(folder).is_ok_and(|it| !it.is_nobody() && !it.is_loose);
         let is_own = is_exact || (self.lists(folder) && ExportedName::parse(entry).is_none());
         !is_own && self.lists(entry)
     }
 
     /// Canvas adds this student to a course when a teacher tries the view of a student.
-    pub fn is_test_student(&self, student: usize) -> bool {
+    pub(crate) fn is_test_student(&self, student: usize) -> bool {
         let name = &self.people.all[student].name;
         self.service == Some(Service::Canvas) && are_equivalent(name, "Test Student")
     }

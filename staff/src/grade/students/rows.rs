@@ -15,23 +15,24 @@ use course::Part;
 use saved_rows::SavedRows;
 use std::collections::{BTreeMap, BTreeSet};
 
-pub const WRONG_MATCH_ADVICE: &str = "To undo a wrong match, see docs/grading.md#a-wrong-match";
+pub(crate) const WRONG_MATCH_ADVICE: &str =
+    "To undo a wrong match, see docs/grading.md#a-wrong-match";
 
 #[derive(Debug, Clone, PartialEq)]
-pub struct Row {
+pub(crate) struct Row {
     /// The name of the row, and of the student's folder.
     pub name: String,
     pub student: Option<Person>,
 }
 
 /// A submission, and the rows that get its grade. A team has several.
-pub struct Work {
+pub(crate) struct Work {
     pub handed_in: Student,
     pub rows: Vec<Row>,
 }
 
 #[derive(Default)]
-pub struct Assigned {
+pub(crate) struct Assigned {
     pub works: Vec<Work>,
     /// The row of each student of the roster. It may have no grade yet.
     pub listed: Vec<Row>,
@@ -39,7 +40,7 @@ pub struct Assigned {
 }
 
 /// Finds the rows for the uploads of a class. The error names each match that is ambiguous.
-pub fn assign(
+pub(crate) fn assign(
     mut class: Class,
     roster: Option<&Roster>,
     saved: &[Grade],
@@ -72,7 +73,7 @@ pub fn assign(
 
 impl Assigned {
     /// Returns the rows of the saved grades, of the roster and of the uploads, each once.
-    pub fn all_rows(&self, saved: &[Grade]) -> Vec<Row> {
+    pub(crate) fn all_rows(&self, saved: &[Grade]) -> Vec<Row> {
         let of_works = self.works.iter().flat_map(|work| &work.rows);
         let rows = saved.iter().map(Row::of).chain(self.listed.iter().chain(of_works).cloned());
         BTreeMap::from_iter(rows.map(|row| (row.name.clone(), row))).into_values().collect()
@@ -80,12 +81,12 @@ impl Assigned {
 }
 
 impl Row {
-    pub fn of(grade: &Grade) -> Row {
+    pub(crate) fn of(grade: &Grade) -> Row {
         Row { name: grade.name.clone(), student: grade.student.clone() }
     }
 
     /// Whether a word is the name of this row, or its student's name or id.
-    pub fn is_called(&self, word: &str) -> bool {
+    pub(crate) fn is_called(&self, word: &str) -> bool {
         let is_word = |name: &String| {
             are_equivalent(name, word) || are_equivalent(name, word.trim_start_matches('\''))
         };
@@ -99,10 +100,10 @@ impl Row {
 }
 
 /// Finds the row that the staff mean: by its name, or by the student's name or id.
-pub struct RowFinder<'r>(BTreeMap<String, Vec<&'r Row>>);
+pub(crate) struct RowFinder<'r>(BTreeMap<String, Vec<&'r Row>>);
 
 impl<'r> RowFinder<'r> {
-    pub fn new(rows: &'r [Row]) -> RowFinder<'r> {
+    pub(crate) fn new(rows: &'r [Row]) -> RowFinder<'r> {
         let mut by_word: BTreeMap<String, Vec<&Row>> = BTreeMap::new();
         for row in rows {
             for word in BTreeSet::from_iter(row.names().map(|word| search_key(word))) {
@@ -112,7 +113,7 @@ impl<'r> RowFinder<'r> {
         RowFinder(by_word)
     }
 
-    pub fn find(&self, word: &str) -> Result<&'r Row, String> {
+    pub(crate) fn find(&self, word: &str) -> Result<&'r Row, String> {
         let key = search_key(word);
         // The table puts an apostrophe before a name that looks like a formula.
         let rows = self.0.get(&key).or_else(|| self.0.get(&search_key(word.strip_prefix('\'')?)));

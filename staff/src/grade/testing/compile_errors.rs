@@ -9,7 +9,7 @@ use std::path::Path;
 use std::time::Duration;
 
 /// The limits for compiling a submission. A normal one takes a few seconds and half a GiB.
-pub const SUBMISSION_COMPILE_LIMITS: CompileLimits = CompileLimits {
+pub(crate) const SUBMISSION_COMPILE_LIMITS: CompileLimits = CompileLimits {
     time: Duration::from_secs(600),
     cpu_time: Duration::from_secs(60),
     memory_mib: 4096,
@@ -41,7 +41,7 @@ const STACK_OVERFLOW_SIGNS: [&str; 2] = ["overflowed its stack", "rustc interrup
 
 /// How a submission has caused a build to fail.
 #[derive(Debug, PartialEq)]
-pub enum Blame {
+pub(super) enum Blame {
     /// The compiler's first error, with its place. It is in the student's code, or in tests that
     /// need something which that code lacks.
     Error(String),
@@ -50,7 +50,7 @@ pub enum Blame {
 }
 
 /// Returns `None` if nothing shows that the submission is at fault.
-pub fn blame(failure: &BuildFailure) -> Option<Blame> {
+pub(super) fn blame(failure: &BuildFailure) -> Option<Blame> {
     if let Some(error) = failure.errors.iter().find(|error| is_in_submission(error)) {
         return Some(Blame::Error(headline(error)));
     }
@@ -69,7 +69,7 @@ pub fn blame(failure: &BuildFailure) -> Option<Blame> {
 
 /// Whether an error is about a source of a student's crate or its tests. Errors of the linker and
 /// the disk have neither a place nor a code.
-pub fn is_in_submission(error: &Value) -> bool {
+pub(crate) fn is_in_submission(error: &Value) -> bool {
     let manifest = Path::new(error["manifest_path"].as_str().unwrap_or_default());
     let package = manifest.parent().and_then(Path::file_name).unwrap_or_default().to_string_lossy();
     let message = &error["message"];
@@ -84,7 +84,7 @@ pub fn is_in_submission(error: &Value) -> bool {
 }
 
 /// Says in one line why a build failed, whoever is at fault.
-pub fn describe(failure: &BuildFailure) -> String {
+pub(super) fn describe(failure: &BuildFailure) -> String {
     let Some(error) = failure.errors.first() else { return one_line(&failure.said) };
     // The last note of a failed link is the linker's own output.
     let notes = error["message"]["children"].as_array();
@@ -93,7 +93,7 @@ pub fn describe(failure: &BuildFailure) -> String {
 }
 
 /// Returns the first line of an error as the compiler prints it, and its place.
-pub fn headline(error: &Value) -> String {
+pub(super) fn headline(error: &Value) -> String {
     let mut lines = error["message"]["rendered"].as_str().unwrap_or_default().lines();
     let first = lines.next().unwrap_or("the compiler gave no reason");
     let place = lines.next().and_then(|line| line.trim_start().strip_prefix("--> "));
@@ -102,7 +102,7 @@ pub fn headline(error: &Value) -> String {
 
 /// Returns the explanation of an error for the student. `manifests` contains the submitted
 /// manifests, by crate name.
-pub fn explain_compile_error(error: &str, manifests: &BTreeMap<String, String>) -> String {
+pub(crate) fn explain_compile_error(error: &str, manifests: &BTreeMap<String, String>) -> String {
     if let Some(why) =
         manifests.iter().find_map(|(name, text)| explain_missing_crate(name, text, error))
     {

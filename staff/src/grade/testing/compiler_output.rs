@@ -18,7 +18,7 @@ const READING_MACROS: [&str; 3] = ["include", "include_bytes", "include_str"];
 /// Without procedural macros, code cannot make up a name. So a source has to spell out one of the
 /// reading macros, or the attribute `path`. Only `macro_rules!` can assemble that attribute from
 /// tokens that do not look like one.
-pub fn why_withheld(sources: &Tree) -> Option<String> {
+pub(crate) fn why_withheld(sources: &Tree) -> Option<String> {
     let has_macros =
         sources.values().any(|text| String::from_utf8_lossy(text).contains("macro_rules"));
     sources.iter().find_map(|(path, text)| {
@@ -62,7 +62,7 @@ fn reading_word(source: &[u8], has_macros: bool) -> Option<&'static str> {
 }
 
 /// Takes Cargo's JSON messages.
-pub fn for_student(errors: &[Value]) -> String {
+pub(crate) fn for_student(errors: &[Value]) -> String {
     let mut texts: Vec<String> = Vec::new();
     for error in errors.iter().filter(|error| is_in_submission(error)) {
         let message = &error["message"];

@@ -13,12 +13,12 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// No submission has a hidden name.
-pub const FOLDER: &str = ".appeals";
+pub(crate) const FOLDER: &str = ".appeals";
 
 const FORMAT_VERSION: u32 = 1;
 
 #[derive(Debug, Serialize, Deserialize)]
-pub struct Evidence {
+pub(crate) struct Evidence {
     version: u32,
     /// A hash of the kit that graded. With another kit, a seed may give another run.
     pub kit: String,
@@ -32,7 +32,7 @@ pub struct Evidence {
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct FailedRun {
+pub(crate) struct FailedRun {
     pub test: String,
     pub seed: u64,
     pub mode: Mode,
@@ -40,7 +40,11 @@ pub struct FailedRun {
 }
 
 impl Evidence {
-    pub fn new(setup: &Setup, sources: &Tree, found: &BTreeMap<String, PartResults>) -> Evidence {
+    pub(crate) fn new(
+        setup: &Setup,
+        sources: &Tree,
+        found: &BTreeMap<String, PartResults>,
+    ) -> Evidence {
         let mut failures = Vec::new();
         for results in found.values().flatten().flatten() {
             for (test, run) in results.all().filter(|(_, run)| run.verdict.is_failure()) {
@@ -64,7 +68,7 @@ impl Evidence {
     }
 
     /// Saves this under the key of its grade, if a run has failed.
-    pub fn save(&self, out: &Path, grade: &Grade) -> Result<(), String> {
+    pub(crate) fn save(&self, out: &Path, grade: &Grade) -> Result<(), String> {
         if self.failures.is_empty() {
             return Ok(());
         }
@@ -72,7 +76,7 @@ impl Evidence {
         replace_file(&file(out, &grade.name, &grade.key), json)
     }
 
-    pub fn load(out: &Path, name: &str, key: &str) -> Result<Evidence, String> {
+    pub(crate) fn load(out: &Path, name: &str, key: &str) -> Result<Evidence, String> {
         let file = file(out, name, key);
         let json = fs::read(&file).map_err(about(&file))?;
         let evidence: Evidence = serde_json::from_slice(&json).map_err(about(&file))?;

@@ -13,7 +13,7 @@ use std::path::PathBuf;
 const MAX_NESTING: usize = 256;
 
 /// Returns the first problem: `raft/src/lib.rs:7: the servers of a test would share ...`.
-pub fn find_forbidden_code(read: &BTreeSet<PathBuf>, sources: &Tree) -> Option<String> {
+pub(crate) fn find_forbidden_code(read: &BTreeSet<PathBuf>, sources: &Tree) -> Option<String> {
     let files = read.iter().filter_map(|path| tokens(sources.get(path)?).ok());
     let mutable = MutableTypes::of(files.filter(|file| !is_nested_too_deeply(file.clone())));
     read.iter().find_map(|path| {

@@ -24,7 +24,7 @@ use handout::tree::Tree;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
-pub struct Grader<'g> {
+pub(crate) struct Grader<'g> {
     setup: Setup<'g>,
     output_folder: &'g Path,
     corrections: &'g Corrections,
@@ -45,7 +45,7 @@ struct Worker<'g> {
 }
 
 /// What became of one student's submission.
-pub struct Graded {
+pub(crate) struct Graded {
     /// The grade, including the parts that earlier commands graded.
     pub grade: Grade,
     /// Whether each part of this command has points, and the grade was saved.
@@ -57,7 +57,7 @@ pub struct Graded {
 }
 
 impl<'g> Grader<'g> {
-    pub fn new(
+    pub(crate) fn new(
         setup: Setup<'g>,
         output_folder: &'g Path,
         corrections: &'g Corrections,
@@ -75,7 +75,7 @@ impl<'g> Grader<'g> {
     }
 
     /// Grades all submissions of this command's share, `jobs` at a time.
-    pub fn grade_all(&self, works: &[Work], jobs: usize) -> Vec<Graded> {
+    pub(crate) fn grade_all(&self, works: &[Work], jobs: usize) -> Vec<Graded> {
         let mut all = Vec::from_iter(works);
         if let Some(RunShare { number, of }) = self.share {
             // Each job must see the same order, however its shell has sorted the uploads.

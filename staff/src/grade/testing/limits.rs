@@ -11,10 +11,10 @@ const MEMORY: &str = "LAB_MEMORY_MIB";
 const STACK: &str = "RUST_MIN_STACK";
 const WATCHDOG: &str = "LAB_WATCHDOG";
 
-pub const LIMIT_VARIABLES: [&str; 4] = [TIME_LIMIT, MEMORY, STACK, WATCHDOG];
+pub(crate) const LIMIT_VARIABLES: [&str; 4] = [TIME_LIMIT, MEMORY, STACK, WATCHDOG];
 
 #[derive(Debug, Default, PartialEq)]
-pub struct TestLimits {
+pub(crate) struct TestLimits {
     /// The variables for the environment of the tests.
     pub variables: Vec<(&'static str, OsString)>,
     /// Tells the staff what became of each variable in their environment.
@@ -24,7 +24,7 @@ pub struct TestLimits {
 impl TestLimits {
     /// Reads the limits from an environment. `variable` looks up a name in it. The `time_limit` of
     /// the rules replaces that of the environment.
-    pub fn read(
+    pub(crate) fn read(
         rules: &GradingRules,
         variable: impl Fn(&str) -> Option<OsString>,
     ) -> Result<TestLimits, String> {

@@ -8,11 +8,11 @@ use std::env;
 use std::path::{Path, PathBuf};
 
 /// Folders, each with the name that replaces it. A folder comes before those that contain it.
-pub struct MachinePaths(Vec<(String, &'static str)>);
+pub(super) struct MachinePaths(Vec<(String, &'static str)>);
 
 impl MachinePaths {
     /// Takes the folders of work trees.
-    pub fn of(work_trees: &[&Path]) -> MachinePaths {
+    pub(super) fn of(work_trees: &[&Path]) -> MachinePaths {
         let mut folders = vec![
             (target_directory(), "target"),
             (handout::files::root(), "."),
@@ -38,7 +38,7 @@ impl MachinePaths {
         MachinePaths(names)
     }
 
-    pub fn hide(&self, text: &str) -> String {
+    pub(super) fn hide(&self, text: &str) -> String {
         self.0.iter().fold(text.to_owned(), |text, (folder, name)| replace(&text, folder, name))
     }
 }

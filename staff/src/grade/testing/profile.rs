@@ -15,7 +15,7 @@ const MAX_POINTS_OF_A_LIGHT_TEST: u64 = 25_000;
 /// Simulating more points than these takes longer than optimizing a submission.
 const MAX_UNOPTIMIZED_POINTS: u64 = 2_000_000;
 
-pub fn choose(course: &Course, rules: &GradingRules, limits: &TestLimits) -> Profile {
+pub(crate) fn choose(course: &Course, rules: &GradingRules, limits: &TestLimits) -> Profile {
     if rules.recommended.is_some() {
         return Profile::Optimized;
     }

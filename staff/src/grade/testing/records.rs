@@ -10,11 +10,16 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The folder of the records that only the staff get. No submission has a hidden name.
-pub const STAFF_FOLDER: &str = ".records";
+pub(crate) const STAFF_FOLDER: &str = ".records";
 
 /// Saves the first record of each test that has failed. The grade names those that the student
 /// gets. `out` is the folder of all grades.
-pub fn save(grade: &mut Grade, found: &BTreeMap<String, PartResults>, out: &Path, hands_out: bool) {
+pub(crate) fn save(
+    grade: &mut Grade,
+    found: &BTreeMap<String, PartResults>,
+    out: &Path,
+    hands_out: bool,
+) {
     let folder = folder(out, &grade.name, hands_out);
     for test in grade.parts.iter_mut().flat_map(|part| &mut part.tests) {
         let runs = found.values().flatten().flatten().flat_map(|results| results.runs(&test.test));
@@ -29,7 +34,7 @@ pub fn save(grade: &mut Grade, found: &BTreeMap<String, PartResults>, out: &Path
 }
 
 /// Returns the record of a student's run, if one was kept.
-pub fn find(out: &Path, name: &str, run: &FailedRun) -> Option<PathBuf> {
+pub(crate) fn find(out: &Path, name: &str, run: &FailedRun) -> Option<PathBuf> {
     let file = |hands_out| folder(out, name, hands_out).join(file_name(&run.test, run.seed));
     [false, true].map(file).into_iter().find(|file| file.exists())
 }

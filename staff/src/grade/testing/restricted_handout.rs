@@ -14,12 +14,12 @@ use std::path::Path;
 /// The crates that restricted ones in `staff/grade` replace.
 const RESTRICTED_CRATES: [&str; 5] = ["labdisk", "labrpc", "labrt", "log", "std"];
 
-pub fn restricted_handout(course: &Course) -> Result<Tree, String> {
+pub(crate) fn restricted_handout(course: &Course) -> Result<Tree, String> {
     restrict_handout(tree::tree(&root(), &Through::nothing(course))?)
 }
 
 /// Returns a hash of the files that can change a grade. The guide cannot, apart from its scenarios.
-pub fn kit_hash(handout: &Tree) -> String {
+pub(crate) fn kit_hash(handout: &Tree) -> String {
     let is_of_guide = |path: &Path| {
         let is_page = path.extension().is_some_and(|extension| extension == "md");
         is_page || (path.starts_with("docs") && !path.starts_with("docs/scenarios"))

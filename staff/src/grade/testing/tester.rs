@@ -36,7 +36,7 @@ const KIT_COMPILE_LIMITS: CompileLimits = CompileLimits {
 
 /// Everything that is the same for all submissions.
 #[derive(Clone, Copy)]
-pub struct Setup<'s> {
+pub(crate) struct Setup<'s> {
     pub course: &'s Course,
     pub rules: &'s GradingRules,
     pub limits: &'s TestLimits,
@@ -49,7 +49,7 @@ pub struct Setup<'s> {
 
 /// A work tree in which the kit has been compiled. An error of its methods is never the
 /// submission's fault.
-pub struct Tester<'s> {
+pub(crate) struct Tester<'s> {
     setup: Setup<'s>,
     work_tree: WorkTree,
     paths: MachinePaths,
@@ -57,7 +57,7 @@ pub struct Tester<'s> {
 
 impl<'s> Tester<'s> {
     /// Compiles the kit in a folder, or uses the build of `first`.
-    pub fn new(
+    pub(crate) fn new(
         setup: Setup<'s>,
         folder: &Path,
         first: Option<&Tester>,
@@ -86,7 +86,7 @@ impl<'s> Tester<'s> {
     }
 
     /// Makes this tester independent of the one whose build it uses.
-    pub fn with_own_kit(mut self) -> Result<Tester<'s>, String> {
+    pub(crate) fn with_own_kit(mut self) -> Result<Tester<'s>, String> {
         self.work_tree.copy_kept_build().map_err(|why| self.paths.hide(&why))?;
         Ok(self)
     }
@@ -139,7 +139,10 @@ impl<'s> Tester<'s> {
 
     /// Returns the results by [`GradingRules::results_key`]. The tests of each package run
     /// separately, so that a problem in one lab leaves the points of the others alone.
-    pub fn test(&self, submission: &Submission) -> Result<BTreeMap<String, PartResults>, String> {
+    pub(crate) fn test(
+        &self,
+        submission: &Submission,
+    ) -> Result<BTreeMap<String, PartResults>, String> {
         let describe = |why: String| self.paths.hide(&describe_fault(&why, &self.work_tree.build));
         let not_graded = |why| NoResults::NotGraded(describe(why));
         self.install(&submission.sources).map_err(describe)?;
@@ -328,7 +331,7 @@ impl<'s> Tester<'s> {
     }
 }
 
-pub fn folder_of_worker(share: Option<RunShare>, number: usize) -> PathBuf {
+pub(crate) fn folder_of_worker(share: Option<RunShare>, number: usize) -> PathBuf {
     let job = share.map(|share| format!("-of-job-{}", share.number)).unwrap_or_default();
     target_directory().join(format!("course/grade-{number}{job}"))
 }

@@ -23,7 +23,7 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 #[derive(Debug, PartialEq)]
-pub struct Student {
+pub(crate) struct Student {
     /// The student's name, which comes from the path of the folder or archive.
     pub name: String,
     pub deliveries: Vec<Delivery>,
@@ -35,28 +35,28 @@ pub struct Student {
 
 impl Student {
     /// Reads the sources. They are not kept, so that a class need not fit into memory.
-    pub fn submission(&self) -> Result<Submission, SubmissionError> {
+    pub(crate) fn submission(&self) -> Result<Submission, SubmissionError> {
         submission::read(&self.files)
     }
 
-    pub fn upload_names(&self) -> impl Iterator<Item = &String> {
+    pub(crate) fn upload_names(&self) -> impl Iterator<Item = &String> {
         self.deliveries.iter().flat_map(|delivery| &delivery.origin.names)
     }
 
     /// Whether the name fits Canvas by chance. In a real export, each name shows the lateness.
-    pub fn only_resembles_canvas(&self) -> bool {
+    pub(crate) fn only_resembles_canvas(&self) -> bool {
         ExportedName::parse(&self.name).is_some_and(|name| name.is_canvas())
             && self.deliveries.iter().all(|it| it.origin.late.is_none())
     }
 
     /// Returns a name that a service gave to an upload, or else the student's name.
-    pub fn exported_name(&self) -> &str {
+    pub(crate) fn exported_name(&self) -> &str {
         let mut names = [&self.name].into_iter().chain(self.upload_names());
         names.find(|name| ExportedName::parse(name).is_some()).unwrap_or(&self.name)
     }
 }
 
-pub struct Class {
+pub(crate) struct Class {
     pub students: Vec<Student>,
     /// Name the files that get no grade, and those whose student is not certain.
     pub notices: Vec<String>,
@@ -64,7 +64,7 @@ pub struct Class {
 
 impl Class {
     /// Decodes the names that are not UTF-8, if possible. Returns a notice if there are any.
-    pub fn decode_names(&mut self) -> Option<String> {
+    pub(crate) fn decode_names(&mut self) -> Option<String> {
         let mut names: Vec<String> = self.students.iter().map(|it| it.name.clone()).collect();
         let notice = name_encoding::decode_class(&mut names);
         self.students.iter_mut().zip(names).for_each(|(student, name)| student.name = name);
@@ -92,13 +92,13 @@ impl Class {
 }
 
 /// Gradescope's name for the folder of one student's upload.
-pub const GRADESCOPE_FOLDER: &str = "submission";
+pub(crate) const GRADESCOPE_FOLDER: &str = "submission";
 
 /// Says whether a folder with a single entry is an export. It gets the names of both.
-pub type IsExportOfOne<'i> = &'i dyn Fn(&str, &str) -> Result<bool, String>;
+pub(crate) type IsExportOfOne<'i> = &'i dyn Fn(&str, &str) -> Result<bool, String>;
 
 /// Reads the submissions of a class. If this returns an error, nothing is graded.
-pub fn read(paths: &[PathBuf], is_export_of_one: IsExportOfOne) -> Result<Class, String> {
+pub(crate) fn read(paths: &[PathBuf], is_export_of_one: IsExportOfOne) -> Result<Class, String> {
     let mut paths: Vec<PathBuf> = rejoin_split_paths(paths)
         .iter()
         .map(|path| existing_absolute_path(path))

@@ -16,7 +16,7 @@ use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
 /// The entries of the folder that contains the students.
-pub struct ClassExport {
+pub(super) struct ClassExport {
     /// The folders and archives.
     pub uploads: Vec<Upload>,
     /// The other files.
@@ -26,7 +26,10 @@ pub struct ClassExport {
 }
 
 /// Returns the entries of a class, or `None` if the files are one student's.
-pub fn split_class(files: &SubmittedFiles, crates: &[SubmittedCrate]) -> Option<ClassExport> {
+pub(crate) fn split_class(
+    files: &SubmittedFiles,
+    crates: &[SubmittedCrate],
+) -> Option<ClassExport> {
     let by_names = || class_folder_by_names(files, crates).filter(|(_, owners)| *owners > 1);
     let folder = class_folder_by_metadata(files, crates)
         .or_else(|| by_names().map(|(folder, _)| folder))
@@ -36,7 +39,7 @@ pub fn split_class(files: &SubmittedFiles, crates: &[SubmittedCrate]) -> Option<
 
 /// Returns the entries of an export with a single student. Such an export looks like one student's
 /// upload, so only the name of its entry can tell the two apart.
-pub fn split_class_of_one(
+pub(crate) fn split_class_of_one(
     files: &SubmittedFiles,
     crates: &[SubmittedCrate],
     is_student: &dyn Fn(&str) -> Result<bool, String>,
@@ -66,7 +69,7 @@ fn split_at(files: &SubmittedFiles, folder: &Path) -> ClassExport {
 /// Returns what may belong to other students than the one whose files these seem to be: copies of a
 /// crate, crates under different names, and the folders, archives and loose sources next to the
 /// solution.
-pub fn possible_other_students(
+pub(crate) fn possible_other_students(
     files: &SubmittedFiles,
     crates: &[SubmittedCrate],
 ) -> BTreeSet<PathBuf> {
@@ -193,7 +196,7 @@ fn files_relative_to(files: &SubmittedFiles, folder: &Path) -> SubmittedFiles {
 }
 
 /// Returns the beginning that all lists share.
-pub fn common_prefix<'n>(lists: impl Iterator<Item = Vec<&'n OsStr>>) -> Vec<&'n OsStr> {
+pub(super) fn common_prefix<'n>(lists: impl Iterator<Item = Vec<&'n OsStr>>) -> Vec<&'n OsStr> {
     let of_both = |one: Vec<&'n OsStr>, other: Vec<&'n OsStr>| {
         let pairs = one.into_iter().zip(other).take_while(|(one, other)| one == other);
         pairs.map(|(name, _)| name).collect()

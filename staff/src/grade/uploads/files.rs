@@ -15,10 +15,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 /// Files by their path in the submission. An archive counts as a folder.
-pub type SubmittedFiles = BTreeMap<PathBuf, SubmittedFile>;
+pub(crate) type SubmittedFiles = BTreeMap<PathBuf, SubmittedFile>;
 
 #[derive(Debug, Clone, PartialEq)]
-pub enum SubmittedFile {
+pub(crate) enum SubmittedFile {
     /// The text of a source or a manifest in an archive.
     Text(Arc<[u8]>),
     /// A source or a manifest on the disk, with its size.
@@ -38,7 +38,7 @@ pub enum SubmittedFile {
 
 impl SubmittedFile {
     /// Reads a source or a manifest.
-    pub fn read_contents(&self) -> io::Result<Vec<u8>> {
+    pub(crate) fn read_contents(&self) -> io::Result<Vec<u8>> {
         match self {
             SubmittedFile::Text(text) => Ok(text.to_vec()),
             SubmittedFile::OnDisk(path, _) => fs::read(path),
@@ -53,7 +53,7 @@ impl SubmittedFile {
 }
 
 /// Returns a folder and everything below it, without searching the other files.
-pub fn entries_within<'f>(
+pub(crate) fn entries_within<'f>(
     files: &'f SubmittedFiles,
     folder: &'f Path,
 ) -> impl Iterator<Item = (&'f PathBuf, &'f SubmittedFile)> {
@@ -68,21 +68,21 @@ const TOOL_FOLDERS: [&str; 6] = [".cargo", ".git", ".github", ".idea", ".vscode"
 
 /// Why a folder or an archive cannot be read, and the files before that point.
 #[derive(Debug)]
-pub struct ReadInPart {
+pub(crate) struct ReadInPart {
     pub why: String,
     pub files: SubmittedFiles,
 }
 
 impl ReadInPart {
     /// Lists the folder or archive by its name, with the reason.
-    pub fn explain(self, path: &Path) -> SubmittedFiles {
+    pub(crate) fn explain(self, path: &Path) -> SubmittedFiles {
         let name = PathBuf::from(path.file_name().unwrap_or_default());
         [(name, SubmittedFile::InvalidRequest(self.why))].into()
     }
 }
 
 /// Lists a folder or an archive.
-pub fn read(path: &Path) -> Result<SubmittedFiles, ReadInPart> {
+pub(crate) fn read(path: &Path) -> Result<SubmittedFiles, ReadInPart> {
     let mut files = SubmittedFiles::new();
     let read = match path.is_dir() {
         true => read_folder(path, Path::new(""), &mut files).map_err(about(path)),
@@ -95,7 +95,7 @@ pub fn read(path: &Path) -> Result<SubmittedFiles, ReadInPart> {
 }
 
 /// Returns a file whose extension is not that of an archive, or `None` for anything else.
-pub fn read_loose_file(path: &Path) -> Option<SubmittedFile> {
+pub(crate) fn read_loose_file(path: &Path) -> Option<SubmittedFile> {
     let is_loose = path.is_file() && path.extension().is_some() && !is_archive(path);
     let size = fs::metadata(path).ok().filter(|_| is_loose)?.len();
     let source = is_source_or_manifest(path).then(|| SubmittedFile::OnDisk(path.to_owned(), size));
@@ -209,14 +209,14 @@ const UNSUPPORTED_ARCHIVE_MESSAGE: &str =
     "is an archive in an unsupported format: unpack it, or ask for a zip or a tar.gz";
 
 /// Returns the name of an archive without its extension, if the archive can be read.
-pub fn archive_stem(path: &Path) -> Option<String> {
+pub(crate) fn archive_stem(path: &Path) -> Option<String> {
     let name = name_encoding::decode_os_name(path.file_name()?);
     let ending = SUPPORTED_ARCHIVES.iter().find(|ending| has_ending(&name, ending))?;
     Some(name[..name.len() - ending.len()].to_owned()).filter(|stem| !stem.is_empty())
 }
 
 /// Returns the name of the folder that an archive of any kind unpacks to. Other names stay whole.
-pub fn name_without_archive_ending(path: &Path) -> String {
+pub(crate) fn name_without_archive_ending(path: &Path) -> String {
     let name = name_encoding::decode_os_name(path.file_name().unwrap_or_default());
     let stem = name.rsplit_once('.').filter(|_| is_unsupported_archive(path));
     let stem = stem.map(|(stem, _)| stem.strip_suffix(".tar").unwrap_or(stem).to_owned());
@@ -224,7 +224,7 @@ pub fn name_without_archive_ending(path: &Path) -> String {
 }
 
 /// Whether a file has the extension of an archive, even of a kind that cannot be read.
-pub fn is_archive(path: &Path) -> bool {
+pub(crate) fn is_archive(path: &Path) -> bool {
     archive_stem(path).is_some() || is_unsupported_archive(path)
 }
 

@@ -6,18 +6,18 @@ use std::collections::BTreeMap;
 use yaml_rust2::{Yaml, YamlLoader};
 
 /// This file is next to the folders of the submissions.
-pub const METADATA_FILE: &str = "submission_metadata.yml";
+pub(crate) const METADATA_FILE: &str = "submission_metadata.yml";
 
 /// The submissions, by the names of their folders.
-pub type Metadata = BTreeMap<String, Submitted>;
+pub(crate) type Metadata = BTreeMap<String, Submitted>;
 
 #[derive(Debug, Clone, PartialEq)]
-pub struct Submitted {
+pub(crate) struct Submitted {
     pub team: Vec<Person>,
     pub time: Option<DateTime<FixedOffset>>,
 }
 
-pub fn parse(bytes: &[u8]) -> Result<Metadata, String> {
+pub(crate) fn parse(bytes: &[u8]) -> Result<Metadata, String> {
     let (text, ..) = encoding_rs::UTF_8.decode(bytes);
     // An export may end a document between two submissions.
     let documents = YamlLoader::load_from_str(&text).map_err(|error| error.to_string())?;

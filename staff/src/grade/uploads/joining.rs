@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 /// A folder or an archive, or everything that one student handed in.
-pub struct Upload {
+pub(super) struct Upload {
     /// The path that names the student.
     pub path: PathBuf,
     pub files: SubmittedFiles,
@@ -23,7 +23,7 @@ pub struct Upload {
 
 /// The students of a class.
 #[derive(Default)]
-pub struct ClassUploads {
+pub(super) struct ClassUploads {
     pub students: Vec<Upload>,
     /// The files and folders that belong to no submission.
     pub unassigned: BTreeSet<PathBuf>,
@@ -32,7 +32,7 @@ pub struct ClassUploads {
 }
 
 impl Upload {
-    pub fn new(path: &Path, files: SubmittedFiles) -> Upload {
+    pub(super) fn new(path: &Path, files: SubmittedFiles) -> Upload {
         Upload::made_of(&[path], path, files)
     }
 
@@ -69,7 +69,7 @@ impl Upload {
 }
 
 /// Returns one upload per student. `loose` has the files that are neither folders nor archives.
-pub fn by_student(mut uploads: Vec<Upload>, loose: SubmittedFiles) -> ClassUploads {
+pub(crate) fn by_student(mut uploads: Vec<Upload>, loose: SubmittedFiles) -> ClassUploads {
     let mut class = ClassUploads::default();
     let of_loose = class.gather_loose_files(loose, &uploads);
     uploads.extend(of_loose);

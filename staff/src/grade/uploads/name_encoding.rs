@@ -8,18 +8,18 @@ use std::collections::BTreeSet;
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
 
-pub fn guess_encoding(bytes: &[u8]) -> &'static Encoding {
+pub(crate) fn guess_encoding(bytes: &[u8]) -> &'static Encoding {
     let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
     detector.feed(bytes, true);
     detector.guess(None, Utf8Detection::Allow)
 }
 
-pub fn decode_os_name(name: &OsStr) -> String {
+pub(crate) fn decode_os_name(name: &OsStr) -> String {
     decode_or_escape(name.as_bytes())
 }
 
 /// Returns a name as text without control characters.
-pub fn decode_or_escape(name: &[u8]) -> String {
+pub(crate) fn decode_or_escape(name: &[u8]) -> String {
     if let Some(text) = str::from_utf8(name).ok().filter(|it| !it.contains(char::is_control)) {
         return text.to_owned();
     }
@@ -32,7 +32,7 @@ pub fn decode_or_escape(name: &[u8]) -> String {
 
 /// Decodes the names of a class that are not UTF-8, unless two names would become equal. Returns a
 /// notice if there are any, because the encoding is a guess.
-pub fn decode_class(names: &mut [String]) -> Option<String> {
+pub(crate) fn decode_class(names: &mut [String]) -> Option<String> {
     let at = names.iter().position(|name| is_escaped(name))?;
     let escaped = Vec::from_iter(names.iter().filter(|it| is_escaped(it)).map(|it| unescaped(it)));
     let encoding = guess_encoding(&escaped.join(&b'\n'));

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 /// What a part was graded from.
 #[derive(Debug, Default, Clone, PartialEq, Serialize, Deserialize)]
-pub struct Origin {
+pub(crate) struct Origin {
     /// The names of the folders, archives or loose files.
     pub names: Vec<String>,
     /// `None` if nothing shows whether the upload was late.
@@ -18,21 +18,21 @@ pub struct Origin {
 
 /// One upload of a student, and the crates in it.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Delivery {
+pub(crate) struct Delivery {
     pub origin: Origin,
     pub crates: BTreeSet<&'static str>,
 }
 
 impl Origin {
     /// Only Canvas shows lateness in a name.
-    pub fn named(names: Vec<String>) -> Origin {
+    pub(crate) fn named(names: Vec<String>) -> Origin {
         let exported = names.iter().filter_map(|name| ExportedName::parse(name));
         let late = exported.filter(|name| name.is_canvas()).map(|name| name.is_late()).max();
         Origin { names, late, time: None }
     }
 
     /// Joins the uploads with the crates that a part needs, or all if none has such a crate.
-    pub fn of_part(part: &Part, deliveries: &[Delivery]) -> Origin {
+    pub(crate) fn of_part(part: &Part, deliveries: &[Delivery]) -> Origin {
         // Copies of a crate are equal, so a late copy does not make a punctual one late.
         let with_crate = |name: &str| {
             let copies = deliveries.iter().filter(|it| it.crates.contains(name));
@@ -49,11 +49,11 @@ impl Origin {
         joined
     }
 
-    pub fn is_late(&self) -> bool {
+    pub(crate) fn is_late(&self) -> bool {
         self.late == Some(true)
     }
 
-    pub fn list(&self) -> String {
+    pub(crate) fn list(&self) -> String {
         self.names.join(" and ")
     }
 }

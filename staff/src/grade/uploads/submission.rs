@@ -13,7 +13,7 @@ use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, Default, PartialEq)]
-pub struct Submission {
+pub(crate) struct Submission {
     /// The sources, by their path in a handout: `raft/src/lib.rs`.
     pub sources: Tree,
     /// The manifests of the crates, by their names.
@@ -25,14 +25,14 @@ pub struct Submission {
 }
 
 #[derive(Debug, PartialEq)]
-pub enum SubmissionError {
+pub(crate) enum SubmissionError {
     /// The student handed in no solution. That is 0 points.
     NoSolution(String),
     /// There may be a solution, but a person must look for it.
     NeedsReview(String),
 }
 
-pub fn read(files: &SubmittedFiles) -> Result<Submission, SubmissionError> {
+pub(crate) fn read(files: &SubmittedFiles) -> Result<Submission, SubmissionError> {
     if let Some(why) = other_edition(files) {
         return Err(SubmissionError::NeedsReview(why));
     }
@@ -211,7 +211,7 @@ fn is_possible_path(path: &Path, sources: &Tree) -> bool {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct SubmittedCrate {
+pub(crate) struct SubmittedCrate {
     pub name: &'static str,
     pub sources: PathBuf,
     /// The folder that contains all crates of the solution, or the crate's own folder if it was
@@ -220,19 +220,19 @@ pub struct SubmittedCrate {
 }
 
 impl SubmittedCrate {
-    pub fn manifest(&self) -> Option<PathBuf> {
+    pub(crate) fn manifest(&self) -> Option<PathBuf> {
         let is_src = self.sources.file_name() == Some(OsStr::new("src"));
         is_src.then(|| self.sources.with_file_name("Cargo.toml"))
     }
 }
 
 /// Finds all students' crates. A copy inside a solution, such as a backup, does not count.
-pub fn find_crates(files: &SubmittedFiles) -> Vec<SubmittedCrate> {
+pub(crate) fn find_crates(files: &SubmittedFiles) -> Vec<SubmittedCrate> {
     find_copies_and_crates(files).1
 }
 
 /// Finds the crates that [`find_crates`] takes for copies inside a solution.
-pub fn find_nested_copies(files: &SubmittedFiles) -> Vec<SubmittedCrate> {
+pub(crate) fn find_nested_copies(files: &SubmittedFiles) -> Vec<SubmittedCrate> {
     find_copies_and_crates(files).0
 }
 

@@ -7,17 +7,17 @@ use course::student_crates;
 use std::collections::BTreeSet;
 
 /// The words that people and file managers add to the name of a copy, and that name no person.
-pub const COPY_WORDS: &[&str] = &["backup", "bak", "copy", "of", "副本"];
+pub(crate) const COPY_WORDS: &[&str] = &["backup", "bak", "copy", "of", "副本"];
 
 /// The [`COPY_WORDS`], and the words that may also be part of a student's name.
-pub const VERSION_WORDS: &[&str] =
+pub(crate) const VERSION_WORDS: &[&str] =
     &["backup", "bak", "copy", "final", "new", "of", "old", "orig", "副本"];
 
 const SEPARATORS: [char; 4] = [' ', '-', '_', '.'];
 
 /// The name of a file or folder in the export of a class.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub struct ExportedName<'n> {
+pub(crate) struct ExportedName<'n> {
     /// The part that names the student: `carol_LATE_3`.
     pub owner: &'n str,
     /// The student's own name for the file: `lib.rs`.
@@ -26,7 +26,7 @@ pub struct ExportedName<'n> {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub enum Service {
+pub(crate) enum Service {
     /// Canvas adds only numbers, so a name such as `cs_425_1001_raft` may fit by chance.
     Canvas,
     Moodle,
@@ -35,7 +35,7 @@ pub enum Service {
 }
 
 impl<'n> ExportedName<'n> {
-    pub fn parse(name: &'n str) -> Option<ExportedName<'n>> {
+    pub(crate) fn parse(name: &'n str) -> Option<ExportedName<'n>> {
         let of = |service| move |(owner, upload)| ExportedName { owner, upload, service };
         moodle(name)
             .map(of(Service::Moodle))
@@ -44,16 +44,16 @@ impl<'n> ExportedName<'n> {
             .or_else(|| canvas(name).map(of(Service::Canvas)))
     }
 
-    pub fn is_canvas(&self) -> bool {
+    pub(crate) fn is_canvas(&self) -> bool {
         self.service == Service::Canvas
     }
 
-    pub fn is_late(&self) -> bool {
+    pub(crate) fn is_late(&self) -> bool {
         without_lateness(self.owner) != self.owner
     }
 
     /// Returns the student's name, and the service's number or login for them.
-    pub fn person(&self) -> Person {
+    pub(crate) fn person(&self) -> Person {
         let student = self.student();
         let (before, last) = student.rsplit_once('_').unwrap_or((&student, ""));
         match self.service {
@@ -67,7 +67,7 @@ impl<'n> ExportedName<'n> {
     }
 
     /// Identifies the student, whether the upload was late or not.
-    pub fn student(&self) -> String {
+    pub(crate) fn student(&self) -> String {
         composed(&without_lateness(self.owner))
     }
 }
@@ -110,7 +110,7 @@ fn without_lateness(owner: &str) -> String {
 
 /// Whether the names that fit Canvas begin with the names of different people, or one is marked as
 /// late. Otherwise they may fit by chance, as `cs_425_1001_raft` and `cs_425_1002_raft` do.
-pub fn is_canvas_export<'n>(names: impl Iterator<Item = &'n String>) -> bool {
+pub(crate) fn is_canvas_export<'n>(names: impl Iterator<Item = &'n String>) -> bool {
     let exported: Vec<ExportedName> = names.filter_map(|name| ExportedName::parse(name)).collect();
     let first_words = exported.iter().filter_map(|name| name.owner.split('_').next());
     let people: BTreeSet<String> = first_words.map(lowercase).collect();
@@ -119,7 +119,7 @@ pub fn is_canvas_export<'n>(names: impl Iterator<Item = &'n String>) -> bool {
 
 /// Returns what all names of one student have in common. Canvas gives each upload another number,
 /// so a student's name changes from one export to the next.
-pub fn student_key(name: &str, is_canvas_export: bool) -> String {
+pub(crate) fn student_key(name: &str, is_canvas_export: bool) -> String {
     match ExportedName::parse(name) {
         Some(exported) if is_canvas_export || !exported.is_canvas() => exported.student(),
         _ => composed(&without_lateness(name)),
@@ -128,13 +128,13 @@ pub fn student_key(name: &str, is_canvas_export: bool) -> String {
 
 /// Whether names differ in words that may name a person: `alice` and `bob`, but not `raft`,
 /// `lab3-final` and `alice`.
-pub fn name_several_people<'n>(names: impl Iterator<Item = &'n str>) -> bool {
+pub(crate) fn name_several_people<'n>(names: impl Iterator<Item = &'n str>) -> bool {
     let mut people = names.map(personal_words).filter(|words| !words.is_empty());
     let first = people.next();
     people.any(|words| Some(words) != first)
 }
 
-pub fn personal_words(name: &str) -> Vec<String> {
+pub(crate) fn personal_words(name: &str) -> Vec<String> {
     let is_personal = |word: &String| {
         let others = [VERSION_WORDS, student_crates(), &["my", "lab", "zip", "tar", "gz", "tgz"]];
         !others.concat().contains(&word.as_str()) && !is_count(word) && !names_only_work(word)
@@ -145,7 +145,7 @@ pub fn personal_words(name: &str) -> Vec<String> {
 }
 
 /// Whether a name describes the work instead of a person: `my_raft`, `Lab 3`, `raft-v2`.
-pub fn names_only_work(name: &str) -> bool {
+pub(crate) fn names_only_work(name: &str) -> bool {
     let name = name.to_lowercase().replace(SEPARATORS, "");
     let rest = name.strip_prefix("my").unwrap_or(&name);
     let of_project = rest.strip_prefix("raft");
@@ -158,7 +158,7 @@ pub fn names_only_work(name: &str) -> bool {
 }
 
 /// Whether a name only describes work or a class: `kvraft`, `lab2-final`, `submissions`.
-pub fn names_nobody(name: &str) -> bool {
+pub(crate) fn names_nobody(name: &str) -> bool {
     const GENERAL: [&str; 10] = [
         "class",
         "code",
@@ -189,7 +189,7 @@ pub fn names_nobody(name: &str) -> bool {
 
 /// Returns the name of which this name is a copy: `my-raft` for `my-raft copy 2`. The rest stays as
 /// it is, because `li-ming` and `li_ming` are two students.
-pub fn original_name<'n>(name: &'n str, marks: &[&str]) -> &'n str {
+pub(crate) fn original_name<'n>(name: &'n str, marks: &[&str]) -> &'n str {
     let is_mark = |word: &str| marks.contains(&word.to_lowercase().as_str());
     let (before, last) = split_last_word(name);
     // Other numbers may tell students apart: `group 1`, `group (2)`.
@@ -205,7 +205,7 @@ pub fn original_name<'n>(name: &'n str, marks: &[&str]) -> &'n str {
 }
 
 /// Returns a name without the crate at its start or end: `bob` for `bob-kvraft`.
-pub fn without_crate(name: &str) -> &str {
+pub(crate) fn without_crate(name: &str) -> &str {
     match (split_last_word(name), name.split_once(SEPARATORS)) {
         ((before, last), _) if student_crates().contains(&last) => before,
         (_, Some((first, rest))) if student_crates().contains(&first) => rest,
@@ -214,7 +214,7 @@ pub fn without_crate(name: &str) -> &str {
 }
 
 /// Returns a name without the number that a browser gives a second download: `bob (1)`.
-pub fn without_download_count(name: &str) -> &str {
+pub(crate) fn without_download_count(name: &str) -> &str {
     let (before, last) = split_last_word(name);
     if last.starts_with('(') && is_count(last) { before } else { name }
 }
@@ -228,7 +228,7 @@ fn is_count(word: &str) -> bool {
     is_number(word.trim_matches(['(', ')']))
 }
 
-pub fn is_number(word: &str) -> bool {
+pub(crate) fn is_number(word: &str) -> bool {
     !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_digit())
 }
 

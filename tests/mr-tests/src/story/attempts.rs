@@ -39,7 +39,7 @@ pub fn attempts(entries: &[Entry]) -> Vec<Attempt<'_>> {
 
 /// Returns a worker's entries. If working threads make calls, the calls from all other lines are
 /// left out, because they are heartbeats.
-pub fn main_entries(entries: &[Entry], who: Who) -> Vec<usize> {
+pub(crate) fn main_entries(entries: &[Entry], who: Who) -> Vec<usize> {
     let mut working = Vec::new();
     for entry in entries.iter().filter(|entry| entry.act.is_work()) {
         if !working.contains(&entry.thread) {
@@ -106,15 +106,15 @@ impl<'e> Attempt<'e> {
         self.work.contains(&at) || self.faults.contains(&at) || self.report == Some(at)
     }
 
-    pub fn is_reduce(&self) -> bool {
+    pub(crate) fn is_reduce(&self) -> bool {
         matches!(self.marks.first(), Some(Mark::Output(_) | Mark::Key(_)))
     }
 
-    pub fn is_of_input(&self, input: &str) -> bool {
+    pub(crate) fn is_of_input(&self, input: &str) -> bool {
         self.marks.contains(&Mark::Input(input)) || self.first_file == Some(input)
     }
 
-    pub fn has_same_task(&self, other: &Attempt<'e>) -> bool {
+    pub(crate) fn has_same_task(&self, other: &Attempt<'e>) -> bool {
         if self.marks.is_empty() || other.marks.is_empty() {
             let has_same_file = self.first_file.is_some() && self.first_file == other.first_file;
             return has_same_file || self.order_text == other.order_text;

@@ -4,7 +4,7 @@
 const MAX_DEPTH: usize = 20;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Value<'t> {
+pub(super) enum Value<'t> {
     Number(u64),
     /// A string with its escapes. If only its start is known, `bytes` is its length.
     Text {
@@ -25,14 +25,14 @@ pub enum Value<'t> {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Item<'t> {
+pub(super) struct Item<'t> {
     /// The name of a field, or the key in a map.
     pub label: Option<Value<'t>>,
     pub value: Value<'t>,
 }
 
 /// A text of another form becomes one word.
-pub fn parse(description: &str) -> Value<'_> {
+pub(super) fn parse(description: &str) -> Value<'_> {
     let mut parser = Parser { rest: description };
     parser.value(0).filter(|_| parser.rest.is_empty()).unwrap_or(Value::Word(description))
 }

@@ -77,7 +77,7 @@ impl Log {
 }
 
 impl<'t> Start<'t> {
-    pub fn row(&self) -> Row<'t> {
+    pub(super) fn row(&self) -> Row<'t> {
         let Start { event, server, command, index, term } = *self;
         let server = server.to_string();
         Row { event, text: sentence!("submit-starts", server, command, index, term) }

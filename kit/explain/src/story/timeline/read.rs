@@ -24,7 +24,7 @@ struct Open<'t> {
 }
 
 impl<'t> Timeline<'t> {
-    pub fn of(trace: &'t Trace, events: &'t [Event]) -> Timeline<'t> {
+    pub(crate) fn of(trace: &'t Trace, events: &'t [Event]) -> Timeline<'t> {
         let groups = trace.header.all_groups().into_iter();
         let gaps = Gaps::of(trace, events);
         let mut timeline = Timeline {

@@ -22,7 +22,7 @@ const FURTHER_VALUES: &str = "ADVICE=0 ALONE=off BACKEND=threads BARE=no \
     RULES=required RUNS=3 SHARD=1/2 SLOW=off STEPS=book TEST=re_election_2a THROUGH=2B";
 
 /// Reads `TARGET NAME=value...`, with one more setting in the environment. `+` stands for a space.
-pub fn call<C>(line: &str, inherited: &str, read: Read<C>) -> Result<C, String> {
+pub(super) fn call<C>(line: &str, inherited: &str, read: Read<C>) -> Result<C, String> {
     let names = line.split(' ').flat_map(|word| word.split('=').next());
     let words: Vec<OsString> = ["make"].into_iter().chain(names).map(OsString::from).collect();
     let settings = line.split(' ').chain([inherited]).filter_map(|word| word.split_once('='));
@@ -31,7 +31,7 @@ pub fn call<C>(line: &str, inherited: &str, read: Read<C>) -> Result<C, String> 
 }
 
 /// `calls` has a valid call of each target, separated by commas.
-pub fn compare<C: Debug>(file: &str, calls: &str, read: Read<C>) {
+pub(super) fn compare<C: Debug>(file: &str, calls: &str, read: Read<C>) {
     let names = course::Make::settings().filter(|name| !name.starts_with("LAB_"));
     let usual = names.flat_map(|name| USUAL_VALUES.map(|value| format!("{name}={value}")));
     let settings: BTreeSet<_> = usual.chain(FURTHER_VALUES.split(' ').map(String::from)).collect();

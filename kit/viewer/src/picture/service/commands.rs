@@ -13,7 +13,7 @@ use trace::{Entries as _, EventKind, Party};
 
 /// An entry that a server has committed.
 #[derive(Debug, Serialize)]
-pub struct Command {
+pub(super) struct Command {
     /// The row from which it is known to be committed.
     committed: usize,
     /// The position of its group.
@@ -25,7 +25,7 @@ pub struct Command {
 }
 
 #[derive(Default)]
-pub struct Commands {
+pub(super) struct Commands {
     /// The operation for which each call was sent, by the call's number.
     operations: BTreeMap<u64, usize>,
     /// The operations of the entries that are not committed, by their group, index and term.
@@ -35,7 +35,7 @@ pub struct Commands {
 
 impl Commands {
     /// `pending` has the position of each client's present operation.
-    pub fn see(
+    pub(super) fn see(
         &mut self,
         row: &Row<'_>,
         place: usize,

@@ -10,7 +10,7 @@ const MAX_PIECES: usize = 4;
 
 /// The value of a key at the moment at which an operation took effect.
 #[derive(Debug, Clone, Default, Serialize)]
-pub struct KeyValue {
+pub(super) struct KeyValue {
     /// A value that was read or put, and those that were appended to it.
     pieces: Vec<String>,
     lacks_start: bool,
@@ -21,7 +21,7 @@ pub struct KeyValue {
     is_concurrent: bool,
 }
 
-pub struct Values<'t> {
+pub(super) struct Values<'t> {
     has_all_events: bool,
     /// By client.
     pending: BTreeMap<usize, Pending<'t>>,
@@ -35,11 +35,11 @@ struct Pending<'t> {
 }
 
 impl<'t> Values<'t> {
-    pub fn new(has_all_events: bool) -> Values<'t> {
+    pub(super) fn new(has_all_events: bool) -> Values<'t> {
         Values { has_all_events, pending: BTreeMap::new(), latest: BTreeMap::new() }
     }
 
-    pub fn call(&mut self, client: usize, request: Option<&'t About>) {
+    pub(super) fn call(&mut self, client: usize, request: Option<&'t About>) {
         self.pending.remove(&client);
         let Some(request) = request else { return };
         let is_write = |request: &About| !matches!(request, About::Get { .. });
@@ -53,7 +53,7 @@ impl<'t> Values<'t> {
     }
 
     /// Returns `None` if the answer shows nothing new, as that of a refused put.
-    pub fn answer(
+    pub(super) fn answer(
         &mut self,
         client: usize,
         result: &str,
@@ -101,7 +101,7 @@ impl<'t> Values<'t> {
 
 impl KeyValue {
     /// Returns the whole value in quotes, if it has no version and no write has overlapped it.
-    pub fn certain_text(&self) -> Option<String> {
+    pub(crate) fn certain_text(&self) -> Option<String> {
         if self.version.is_some() || self.is_concurrent || self.lacks_start {
             return None;
         }

@@ -14,7 +14,7 @@ const NAMED_ROWS: usize = 5;
 
 impl Comparison<'_> {
     /// Says why the gradebook must not be written, if there is a reason.
-    pub fn refusal(&self, tables: &Tables) -> Option<String> {
+    pub(crate) fn refusal(&self, tables: &Tables) -> Option<String> {
         let mut rows: BTreeMap<String, Vec<String>> = BTreeMap::new();
         for OtherMaximum { part, row, possible } in &self.other_maximums {
             let saved = format_points(*possible);
@@ -36,7 +36,7 @@ impl Comparison<'_> {
     }
 
     /// Names each cell that the staff should look at before they import the gradebook.
-    pub fn notices_of_cells(&self, gradebook: &Gradebook, part_count: usize) -> Vec<String> {
+    pub(crate) fn notices_of_cells(&self, gradebook: &Gradebook, part_count: usize) -> Vec<String> {
         let student = |position: usize| &gradebook.roster.people.all[position];
         let changed = self.filled.iter().filter(|cell| cell.replaces_a_grade());
         let changed = changed.map(|FilledCell { student: position, column, before, points }| {
@@ -91,7 +91,7 @@ impl Comparison<'_> {
     }
 
     /// Says which commands to repeat, so that every changed point reaches a gradebook.
-    pub fn notices_of_outdated(&self, tables: &Tables) -> Vec<String> {
+    pub(crate) fn notices_of_outdated(&self, tables: &Tables) -> Vec<String> {
         let mut changes: BTreeMap<String, Vec<String>> = BTreeMap::new();
         for Outdated { part, rows, settings } in &self.outdated {
             let advice = match settings {

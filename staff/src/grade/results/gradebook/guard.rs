@@ -11,7 +11,7 @@ use course::{Course, Part};
 const REMEMBERED_PARTICIPANTS: usize = 10;
 
 /// Returns the heading in a setting such as `2A=Lab 2B` or `2=Raft`, which names the parts too.
-pub fn deliberate_heading<'s>(
+pub(crate) fn deliberate_heading<'s>(
     setting: &'s str,
     parts: &[&Part],
 ) -> Result<Option<&'s str>, String> {
@@ -30,7 +30,7 @@ pub fn deliberate_heading<'s>(
 impl Gradebook<'_> {
     /// Refuses a column that belongs to another part. Returns a notice for each part that was last
     /// exported elsewhere.
-    pub fn check_columns(
+    pub(crate) fn check_columns(
         &self,
         course: &Course,
         exports: &Exports,
@@ -89,14 +89,17 @@ impl Gradebook<'_> {
 
     /// Returns `None` for a general heading such as `points` in a plain table, which the staff may
     /// use for every deadline.
-    pub fn name_of_column(&self, position: usize) -> Option<ColumnName> {
+    pub(crate) fn name_of_column(&self, position: usize) -> Option<ColumnName> {
         let participants = self.participants().take(REMEMBERED_PARTICIPANTS).map(String::from);
         let heading = self.heading(position).to_owned();
         let name = ColumnName { heading, participants: participants.collect() };
         self.find_column(&name).and(Some(name))
     }
 
-    pub fn find_column(&self, ColumnName { heading, participants }: &ColumnName) -> Option<usize> {
+    pub(crate) fn find_column(
+        &self,
+        ColumnName { heading, participants }: &ColumnName,
+    ) -> Option<usize> {
         let is_general = POINTS.iter().any(|general| is_called(heading, general));
         let is_same_sheet = self.participants().any(|own| participants.iter().any(|it| it == own));
         let position = self.table.headings.iter().position(|it| is_called(it, heading));

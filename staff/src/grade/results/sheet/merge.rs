@@ -5,14 +5,14 @@ use crate::grade::uploads::origin::Origin;
 use course::{Course, Part};
 
 impl Grade {
-    pub fn with_key(mut self, key: &str) -> Grade {
+    pub(crate) fn with_key(mut self, key: &str) -> Grade {
         key.clone_into(&mut self.key);
         self.parts.iter_mut().for_each(|part| key.clone_into(&mut part.key));
         self
     }
 
     /// Returns the grade for these parts, if the tests of each one ran with this key.
-    pub fn valid_for(&self, key: &str, parts: &[&Part]) -> Option<Grade> {
+    pub(crate) fn valid_for(&self, key: &str, parts: &[&Part]) -> Option<Grade> {
         let is_valid = |saved: &&PartGrade| saved.key == key && saved.reason.is_none();
         let valid = parts.iter().map(|part| self.part(&part.name).filter(is_valid).cloned());
         // The result may serve a whole team, but its history is one student's.
@@ -23,7 +23,7 @@ impl Grade {
 
     /// Returns this grade together with the parts that only the earlier grade has, in course order.
     /// A part that both have records the points that it had before.
-    pub fn merged_with(&self, earlier: Option<&Grade>, course: &Course) -> Grade {
+    pub(crate) fn merged_with(&self, earlier: Option<&Grade>, course: &Course) -> Grade {
         let mut parts = self.parts.clone();
         for old in earlier.iter().flat_map(|grade| &grade.parts) {
             match parts.iter_mut().find(|part| part.part == old.part) {
@@ -38,7 +38,7 @@ impl Grade {
     }
 
     /// Returns the grade without the staff's corrections.
-    pub fn as_tested(&self) -> Grade {
+    pub(crate) fn as_tested(&self) -> Grade {
         let mut grade = self.clone();
         grade.parts.retain(|part| part.reason.as_deref() != Some(NO_UPLOAD));
         for part in &mut grade.parts {
@@ -47,19 +47,19 @@ impl Grade {
         grade.with_sum()
     }
 
-    pub fn is_corrected(&self) -> bool {
+    pub(crate) fn is_corrected(&self) -> bool {
         self.parts.iter().any(|part| part.corrected.is_some())
     }
 
     /// Adds up the points of the parts again.
-    pub fn with_sum(self) -> Grade {
+    pub(crate) fn with_sum(self) -> Grade {
         let sum: Option<f64> = self.parts.iter().map(|part| part.score).sum();
         let possible = self.parts.iter().fold(0.0, |sum, part| sum + part.possible);
         Grade { score: sum.filter(|_| !self.parts.is_empty()), possible, ..self }
     }
 
     /// Returns the parts that were graded last. The earliest releases gave a part no key.
-    pub fn latest(&self) -> Grade {
+    pub(crate) fn latest(&self) -> Grade {
         let parts = Vec::from_iter(self.parts.iter().filter(|it| it.key == self.key).cloned());
         match parts.is_empty() {
             true => self.clone(),
@@ -67,11 +67,11 @@ impl Grade {
         }
     }
 
-    pub fn upload_names(&self) -> impl Iterator<Item = &String> {
+    pub(crate) fn upload_names(&self) -> impl Iterator<Item = &String> {
         self.parts.iter().flat_map(|part| &part.upload).flat_map(|upload| &upload.names)
     }
 
-    pub fn part(&self, name: &str) -> Option<&PartGrade> {
+    pub(crate) fn part(&self, name: &str) -> Option<&PartGrade> {
         self.parts.iter().find(|part| part.part == name)
     }
 }

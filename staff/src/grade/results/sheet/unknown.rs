@@ -13,7 +13,7 @@ const SHARE_OF_QUOTA: f64 = 0.5;
 const FULL_LOAD: f64 = 0.9;
 
 /// Returns the reason if these results do not show what a part is worth.
-pub fn why_unknown(part: &Part, rules: &GradingRules, found: &[Results]) -> Option<String> {
+pub(super) fn why_unknown(part: &Part, rules: &GradingRules, found: &[Results]) -> Option<String> {
     let scoring = rules.scoring_for(part);
     let of_test = |test: &Test, results: &Results| {
         let runs = results.runs(&test.name);

@@ -17,13 +17,13 @@ const ON_TIME: &[&str] =
     &[" early", "Extension granted", "zu früh", "Verlängerung", "提早", "提前"];
 
 /// Returns the number in `Participant 102`.
-pub fn participant(cell: &str) -> Option<&str> {
+pub(crate) fn participant(cell: &str) -> Option<&str> {
     PARTICIPANT.iter().find_map(|word| cell.trim().strip_prefix(word)).map(str::trim)
 }
 
 /// Reads a status such as `Submitted for grading - 2 hours late`. Returns `None` if the status is
 /// in an unknown language, or has a time with unknown words.
-pub fn is_late(status: &str) -> Option<bool> {
+pub(crate) fn is_late(status: &str) -> Option<bool> {
     let status = composed(status);
     let has_any = |text: &str, words: &[&str]| words.iter().any(|word| text.contains(word));
     if has_any(&status, LATE) {
@@ -69,7 +69,7 @@ impl Roster {
     }
 
     /// Whether Moodle has named an upload after a group, whose members may change.
-    pub fn is_of_group(&self, upload: &str) -> bool {
+    pub(crate) fn is_of_group(&self, upload: &str) -> bool {
         let exported = ExportedName::parse(upload).filter(|it| it.service == Service::Moodle);
         let Some(uploader) = exported.map(|it| it.person()) else { return false };
         let participant = self.participant_named(&uploader);
@@ -124,13 +124,13 @@ impl Roster {
     }
 
     /// Whether this is Moodle's worksheet, and Moodle has named the upload.
-    pub fn is_worksheet_for(&self, upload: &str) -> bool {
+    pub(crate) fn is_worksheet_for(&self, upload: &str) -> bool {
         let service = ExportedName::parse(upload).map(|exported| exported.service);
         service == Some(Service::Moodle) && self.service == service
     }
 
     /// Returns a student's status in Moodle's worksheet. No other roster says who was late.
-    pub fn status(&self, student: usize) -> Option<&str> {
+    pub(crate) fn status(&self, student: usize) -> Option<&str> {
         let column = self.table.column(STATUS).filter(|_| self.service == Some(Service::Moodle))?;
         Some(self.row(student)[column].trim())
     }

@@ -9,7 +9,7 @@ use crate::grade::uploads::upload_names::{ExportedName, is_canvas_export, studen
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A student keeps the row that an earlier export gave them.
-pub fn assign(students: Vec<Student>, saved: &[Grade], has_canvas_roster: bool) -> Assigned {
+pub(super) fn assign(students: Vec<Student>, saved: &[Grade], has_canvas_roster: bool) -> Assigned {
     let names: BTreeSet<String> = students.iter().map(|it| it.name.clone()).collect();
     let uploads = students.iter().flat_map(Student::upload_names).chain(&names);
     let earlier = saved.iter().flat_map(|grade| grade.upload_names().chain([&grade.name]));

@@ -22,7 +22,7 @@ struct Matcher<'m> {
 }
 
 /// An upload without a student keeps the row that its name gave it.
-pub fn assign(assigned: &mut Assigned, saved_rows: &SavedRows) -> Result<(), String> {
+pub(super) fn assign(assigned: &mut Assigned, saved_rows: &SavedRows) -> Result<(), String> {
     let SavedRows { people, roster, grades: saved, .. } = *saved_rows;
     let taken = saved.iter().map(|grade| lowercase(&grade.name)).collect();
     let mut matcher = Matcher { people, roster, taken, ambiguous: Vec::new() };

@@ -11,7 +11,7 @@ use crate::grade::uploads::upload_names::{ExportedName, Service};
 use course::Part;
 use std::collections::BTreeMap;
 
-pub struct SavedRows<'s> {
+pub(super) struct SavedRows<'s> {
     pub people: &'s People,
     pub roster: Option<&'s Roster>,
     pub grades: &'s [Grade],
@@ -22,7 +22,7 @@ pub struct SavedRows<'s> {
 impl SavedRows<'_> {
     /// Returns the name of each student's row. `continued` has the rows that an upload continues by
     /// its name, with that upload's student. A row that fits several students is nobody's.
-    pub fn names(
+    pub(super) fn names(
         &self,
         continued: &BTreeMap<&str, usize>,
         notices: &mut Vec<String>,
@@ -162,7 +162,7 @@ impl SavedRows<'_> {
     }
 
     /// Returns the names of the uploads from which this command's parts were graded.
-    pub fn uploads(&self) -> impl Iterator<Item = &String> {
+    pub(super) fn uploads(&self) -> impl Iterator<Item = &String> {
         let parts = self.grades.iter().filter_map(|grade| grade.part(&self.parts[0].name));
         parts.flat_map(|part| &part.upload).flat_map(|upload| &upload.names)
     }

@@ -11,7 +11,7 @@ use std::slice;
 
 impl Tester<'_> {
     /// Returns the new run, and the runner's report.
-    pub fn replay(
+    pub(crate) fn replay(
         &self,
         sources: &Tree,
         run: &FailedRun,

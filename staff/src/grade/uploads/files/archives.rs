@@ -25,7 +25,7 @@ const MAX_COMPRESSION_RATIO: u64 = 32;
 const RESERVE_DIVISOR: u64 = 8;
 
 /// How much may still be read from an archive, including the archives in it.
-pub struct UnpackBudget {
+pub(super) struct UnpackBudget {
     /// Bytes that may still be unpacked, including those that are skipped.
     unpack_bytes_left: Cell<u64>,
     /// Bytes that may still be kept in memory.
@@ -36,11 +36,11 @@ pub struct UnpackBudget {
 
 impl UnpackBudget {
     /// The work may grow with the size of the archive, but the memory may not.
-    pub fn for_size(bytes: u64) -> UnpackBudget {
+    pub(crate) fn for_size(bytes: u64) -> UnpackBudget {
         UnpackBudget::new(8192 * MIB + MAX_COMPRESSION_RATIO * bytes, 1024 * MIB)
     }
 
-    pub fn new(unpacked: u64, kept: u64) -> UnpackBudget {
+    pub(super) fn new(unpacked: u64, kept: u64) -> UnpackBudget {
         UnpackBudget {
             unpack_bytes_left: Cell::new(unpacked),
             memory_bytes_left: Cell::new(kept),
@@ -51,7 +51,7 @@ impl UnpackBudget {
 
 /// Adds the contents of an archive to the files, below the archive's path. The error message
 /// continues a sentence that begins with the archive's name.
-pub fn unpack(
+pub(super) fn unpack(
     from: impl Read + Seek,
     place: &Path,
     budget: &UnpackBudget,
@@ -245,7 +245,7 @@ fn too_large_error(what: &str, most: u64) -> io::Error {
 }
 
 /// Returns a path in an archive without the parts that lead out of it: `../a` and `/a` are `a`.
-pub fn sanitize_archive_path(path: &[u8]) -> PathBuf {
+pub(crate) fn sanitize_archive_path(path: &[u8]) -> PathBuf {
     // Archives from Windows may contain either separator. But in GBK, the second byte of a
     // character may be that of a backslash.
     let has_slash = path.contains(&b'/');

@@ -22,7 +22,7 @@ fn folders_in(parent: &str) -> Vec<String> {
 }
 
 /// Returns the kit's folder that contains this path, unless the path may lead to a solution.
-pub fn kit_folder_of(path: &Path) -> Option<&Path> {
+pub(crate) fn kit_folder_of(path: &Path) -> Option<&Path> {
     let text = path.to_str()?;
     let mut parent_start = 0;
     let mut start = 0;
