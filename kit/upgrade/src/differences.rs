@@ -17,9 +17,9 @@ pub(crate) const FOLDER: &str = ".before-upgrade/differences";
 /// that is missing in another clone does not count as deleted.
 const LIST: &str = ".before-upgrade/differences.txt";
 
-pub(crate) const ADVICE: &str = "The files in .before-upgrade/differences show the changes that could \
-    not be made.\nMake the ones that you want by hand. Then delete each of those files, so that \
-    later upgrades stop reporting it.";
+pub(crate) const ADVICE: &str = "The files in .before-upgrade/differences show the changes that \
+    could not be made.\nMake the ones that you want by hand. Then delete each of those files, so \
+    that later upgrades stop reporting it.";
 
 /// Notes that a file stays old, and leaves its difference, unless the owner has dealt with that.
 pub(crate) fn name(plan: &mut Plan, trial: &Trial, path: &Path, why: &str) {
