@@ -151,7 +151,6 @@ table! { OF_STAFF:
     DEADLINE: Duration = duration, row("DEADLINE", "deadline=", "checks sweep").inherited();
     FULL: bool = switch, row("FULL", "full", "checks check-course").inherited();
     OPTIMIZED_CHECKS: bool = switch, row("OPTIMIZED", "optimized", "checks").inherited();
-    // Without a value, this is an earlier form of `OPTIMIZED=1`.
     SAMPLE: bool = switch, row("", "sample", "check-course selftest zoo");
     SEED_COUNT: NonZeroU32 = count, row("SEEDS", "seeds=", "seeded").inherited();
     NAMES: Vec<OsString> = words, row("NAMES", "", "patches").for_words().inherited();

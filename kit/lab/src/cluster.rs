@@ -31,7 +31,11 @@ pub fn cluster(course: &Course, arguments: &[OsString]) -> Result<Exit, CommandE
     }
     // The features are the crates of the service, which for `kvraft1` include `kvsrv1`.
     let features = if service.student_crate() == "kvraft1" { "kvraft1,kvsrv1" } else { "kvraft" };
-    let selection = ["--package", "raftlab", "--no-default-features", "--features", features];
+    let mut selection = vec!["--package", "raftlab"];
+    // Whoever names a service gets all that the tree has.
+    if !arguments.iter().any(|word| word.as_encoded_bytes().starts_with(b"--service")) {
+        selection.extend(["--no-default-features", "--features", features]);
+    }
     let mut cluster = Program::build_selected(&selection, "raftlab-cluster")?;
     // The user's options come last, and replace these.
     let data = edition().lasting_folder("cluster-data");

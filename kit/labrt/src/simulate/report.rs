@@ -16,6 +16,7 @@ use crate::world::{Failure, FailureKind, World};
 /// The first byte of a report's file. A run that has not written it has not ended by itself.
 #[derive(Clone, Copy)]
 pub(super) enum Verdict {
+    #[cfg_attr(not(unix), expect(dead_code, reason = "only Unix can copy a process"))]
     Passed = 1,
     Failed,
     /// The run failed, perhaps because the copy was made while another thread held a lock.

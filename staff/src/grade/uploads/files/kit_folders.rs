@@ -11,9 +11,13 @@ use std::sync::LazyLock;
 /// A student may have one of these names, so only the kit's folders inside them count.
 const PARENTS: [&str; 5] = ["docs", "kit", "labgob", "labrpc", "tests"];
 
+/// The folders that uploads from the handouts up to 2027.1 have under other names.
+const RENAMED: [&str; 4] = ["kit/cluster", "kit/raftlab", "kit/rules", "kit/step-rules"];
+
 /// Folders such as `kit/labrt` and `labrpc/src`.
-static FOLDERS: LazyLock<BTreeSet<String>> =
-    LazyLock::new(|| PARENTS.into_iter().flat_map(folders_in).collect());
+static FOLDERS: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
+    PARENTS.into_iter().flat_map(folders_in).chain(RENAMED.map(String::from)).collect()
+});
 
 fn folders_in(parent: &str) -> Vec<String> {
     let entries = fs::read_dir(root().join(parent)).into_iter().flatten().flatten();
@@ -50,6 +54,7 @@ fn only_the_kits_own_folders_are_recognized() {
         ("ann.zip/labs/kit/labrt/src/lib.rs", Some("ann.zip/labs/kit/labrt")),
         ("tests/raft-tests/Cargo.toml", Some("tests/raft-tests")),
         ("labrpc/src/lib.rs", Some("labrpc/src")),
+        ("kit/rules/src/lib.rs", Some("kit/rules")),
         ("kit/src/lib.rs", None),
         ("kit/lab/raft/src/lib.rs", None),
         ("kit/lab/mine.zip", None),
