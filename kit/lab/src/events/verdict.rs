@@ -1,7 +1,7 @@
 //! The verdict on a file of events. It combines what this kit's check finds with the failures that
 //! the file records, because the check cannot repeat all of those.
 
-use course::{CauseId, RELEASE};
+use course::{CauseId, RELEASE, release_of};
 use invariants::{BrokenInvariant, Groups};
 use std::fmt;
 use trace::file::Trace;
@@ -186,10 +186,4 @@ fn doubtful_refusal(trace: &Trace) -> Option<Found<'_>> {
     }
     first_violation(trace, true)
         .filter(|found| found.violation.invariant == CauseId::AckedEntriesKept)
-}
-
-/// Returns the year and the number of a version such as `2026.5, edition 2026`.
-fn release_of(version: &str) -> Option<(u32, u32)> {
-    let (year, number) = version.split(',').next()?.split_once('.')?;
-    Some((year.parse().ok()?, number.parse().ok()?))
 }
