@@ -85,7 +85,7 @@ fn a_race_is_in_the_lane_of_its_server_and_its_lines_lead_there() {
 
 #[test]
 fn a_failure_with_every_view_opens_calmly_and_a_line_moves_them_all() {
-    let passing = Some(two_votes(false).into());
+    let passing = Some(two_votes(false));
     let picture = Picture { passing, history: Some(stale_read()), ..race() };
     let Some(mut browser) = shown("calm", &picture, LAPTOP) else { return };
     assert_calm(&mut browser);

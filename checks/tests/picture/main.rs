@@ -65,7 +65,7 @@ fn lab(arguments: &[&str]) -> PathBuf {
 }
 
 fn of(trace: Trace) -> Picture {
-    Picture { trace: Some(trace.into()), ..Picture::default() }
+    Picture { trace: Some(trace), ..Picture::default() }
 }
 
 /// Saves a screenshot, and asserts that the page had no problem and that its text is readable.
@@ -179,7 +179,7 @@ fn fits_a_phone_and_a_dark_room() {
 
 #[test]
 fn a_run_that_passed_lies_beside_it_from_where_they_part() {
-    let picture = Picture { passing: Some(two_votes(false).into()), ..of(two_votes(true)) };
+    let picture = Picture { passing: Some(two_votes(false)), ..of(two_votes(true)) };
     let Some(mut browser) = shown("beside", &picture, LAPTOP) else { return };
     browser.click_on("#views button:nth-child(2)");
     let texts = browser.text(

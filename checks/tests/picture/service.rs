@@ -15,7 +15,7 @@ struct Clients(Trace);
 
 impl Clients {
     fn after(steps: &str) -> Clients {
-        Clients(told("service", steps).into())
+        Clients(told("service", steps))
     }
 
     fn add(&mut self, mut what: EventKind, about: Option<About>) -> u64 {

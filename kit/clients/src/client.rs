@@ -167,7 +167,7 @@ impl Client {
         });
     }
 
-    /// Like [`Client::require`], for a failure with an id, which [`harness::failure!`] creates.
+    /// Fails the test at the last read of this key, unless the condition held.
     #[track_caller]
     pub fn ensure(&self, held: bool, key: &str, otherwise: impl FnOnce() -> CheckFailure) {
         if !held {

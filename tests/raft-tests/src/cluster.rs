@@ -124,7 +124,7 @@ impl Cluster {
         self.fail(failure.with_details(&self.group.standstill(since)))
     }
 
-    /// Like [`Cluster::require`], for a failure with an id, which [`harness::failure!`] creates.
+    /// Fails the test unless the condition held. [`harness::failure!`] creates the failure.
     #[track_caller]
     pub fn ensure(&self, held: bool, otherwise: impl FnOnce() -> CheckFailure) {
         if !held {

@@ -63,7 +63,7 @@ impl Recorded {
                 let all = if is_read { &mut recorded.owners } else { &mut asked_for };
                 all.entry(*number).or_default().insert(owners.clone());
             }
-            if let Some((number, owners)) = event.what.reply().and_then(|it| config(it)) {
+            if let Some((number, owners)) = event.what.reply().and_then(config) {
                 recorded.owners.entry(number).or_default().insert(owners);
             }
             if let EventKind::Sharded { server, did } = &event.what
@@ -157,7 +157,7 @@ mod tests {
 
     fn is_true(sentence: &Value) -> bool {
         let findings = json!([{"id": "story", "details": [{"text": sentence}]}]);
-        let comparison = compare(&findings, &trace_text::trace(RUN).into());
+        let comparison = compare(&findings, &trace_text::trace(RUN));
         assert_ne!(comparison.checked, 0, "{sentence}");
         comparison.false_sentences.is_empty()
     }

@@ -17,7 +17,7 @@ fn described(trace: &Trace, id: CauseId) -> String {
     };
     trace.events.push(Event { number: last.number + 1, what, ..last });
     let cause = Cause::new(CauseKind::Check, id, "");
-    let Some(finding) = progress(&trace.into(), &cause, Path::new("")) else {
+    let Some(finding) = progress(&trace, &cause, Path::new("")) else {
         return String::from("nothing");
     };
     let rows = finding.details.iter().map(|row| format!(" | {}", row.text.text(Language::English)));

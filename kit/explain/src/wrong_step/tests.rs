@@ -129,7 +129,7 @@ fn a_panic_in_a_step_has_the_state_before_it_and_its_message() {
 #[test]
 fn a_panic_in_a_legal_step_shows_its_changes_without_blame() {
     let trace = trace_text::trace("-- S0 term=1 vote=0 candidate\n-- S0 term=2 panics");
-    let findings = findings_with(trace.into(), CauseId::Panic, None);
+    let findings = findings_with(trace, CauseId::Panic, None);
     assert_eq!(findings.iter().map(|it| it.kind).collect::<Vec<_>>(), [Kind::Clue]);
     assert_eq!(rows(&findings[0])[1..], ["changed currentTerm: 1 -> 2"]);
 }
@@ -137,7 +137,7 @@ fn a_panic_in_a_legal_step_shows_its_changes_without_blame() {
 #[test]
 fn an_assertion_after_a_step_is_tied_only_to_the_last_step_of_its_thread() {
     let is_blamed = |steps: &str, thread: &str| {
-        let trace = trace_text::trace(steps).into();
+        let trace = trace_text::trace(steps);
         let findings = findings_in_thread(trace, CauseId::Panic, None, thread, None);
         findings.iter().any(|finding| finding.kind == Kind::Wrong)
     };
@@ -152,7 +152,7 @@ fn an_assertion_after_a_step_is_tied_only_to_the_last_step_of_its_thread() {
 fn only_an_invariant_is_tied_to_a_wrong_value_that_its_server_still_has() {
     let is_blamed = |then: &str, thread: &str, place: &str| {
         let steps = format!("-- S0 term=1 vote=0 candidate\n-- S0 leader\n{then}\n-- S0 panics");
-        let trace = trace_text::trace(&steps).into();
+        let trace = trace_text::trace(&steps);
         let findings = findings_in_thread(trace, CauseId::Panic, None, thread, Some(place));
         findings.iter().any(|finding| finding.kind == Kind::Wrong)
     };
@@ -224,12 +224,12 @@ fn only_a_step_that_leads_to_the_failure_is_wrong() {
 fn a_departure_at_the_same_moment_is_not_called_unrelated() {
     let steps = "-- S2 term=2 candidate\n-- S2 leader\nS2 -> S1 AppendEntries t2";
     let mut trace = trace_text::trace(steps);
-    let apart = findings_after(trace.clone().into(), CauseId::ElectedByMajority);
+    let apart = findings_after(trace.clone(), CauseId::ElectedByMajority);
     assert!(apart.contains("| may be unrelated: S2 at "), "{apart}");
     for event in &mut trace.events {
         event.at = std::time::Duration::from_millis(300);
     }
-    let together = findings_after(trace.into(), CauseId::ElectedByMajority);
+    let together = findings_after(trace, CauseId::ElectedByMajority);
     assert!(together.contains("| at the same moment, S2 at 0.300 s: "), "{together}");
 }
 
@@ -242,10 +242,7 @@ fn rows_of_gap(relation: Option<Relation>) -> Vec<String> {
     let sender = Sender { thread: "S0/applier".into(), place: Some("a.rs:7".into()) };
     let other = relation.map(|relation| (relation, sender.clone()));
     let disorder = Disorder { event, index: 2, last: 0, sender, other };
-    findings_with(trace.into(), CauseId::AppliedOrder, Some(disorder))
-        .iter()
-        .flat_map(rows)
-        .collect()
+    findings_with(trace, CauseId::AppliedOrder, Some(disorder)).iter().flat_map(rows).collect()
 }
 
 #[test]

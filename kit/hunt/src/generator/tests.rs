@@ -24,8 +24,7 @@ fn few_scenarios_require_a_steady_leader_and_about_half_have_late_copies() {
         Vec::from_iter(usual_seeds(0).take(2000).map(|seed| generate(Part::ALL[3], seed)));
     let steady = scenarios.iter().filter(|it| it.steps.last() == Some(&Step::Settle {}));
     assert!((70..130).contains(&steady.count()));
-    let scenarios =
-        scenarios.into_iter().zip(0..).map(|(it, seed)| with_late_copies(it.into(), seed));
+    let scenarios = scenarios.into_iter().zip(0..).map(|(it, seed)| with_late_copies(it, seed));
     let with_copies = Vec::from_iter(scenarios.filter(|scenario| scenario.version() == 2));
     assert!((800..1000).contains(&with_copies.len()));
     for scenario in with_copies {
@@ -58,7 +57,7 @@ fn usual_seeds(first: u64) -> impl Iterator<Item = u64> {
 fn two_of_five_early_scenarios_pause_threads_and_resume_that_after_each_settle() {
     let is_pause = |step: &Step| matches!(step, Step::PauseInGaps { .. });
     for part in Part::ALL {
-        let scenario = |seed| with_gap_pauses(generate(part, seed).into(), seed);
+        let scenario = |seed| with_gap_pauses(generate(part, seed), seed);
         let mut scenarios = Vec::from_iter((0..100).map(scenario));
         scenarios.retain(|scenario| scenario.steps.iter().any(is_pause));
         assert_eq!(scenarios.len(), 40, "{}", part.name);

@@ -136,6 +136,6 @@ fn only_the_steps_for_the_first_group_name_servers() {
     let text =
         "raftlab scenario 1\npart 4B\nstart 3 servers\nisolate A\nturn to group 101\nisolate A";
     let scenario: scenario::Scenario = text.parse().expect("a scenario");
-    let steps = in_words(&scenario.into(), "A is 100.2");
+    let steps = in_words(&scenario, "A is 100.2");
     assert_eq!([&steps[1], &steps[3]], ["isolate 100.2", "isolate A"]);
 }

@@ -5,10 +5,7 @@ use serde_json::json;
 
 /// Returns the picture of two servers, which start before these steps.
 fn picture(steps: &str) -> Picture {
-    Picture {
-        trace: Some(trace_text::trace(&format!("2 servers\n{steps}")).into()),
-        ..Picture::default()
-    }
+    Picture { trace: Some(trace_text::trace(&format!("2 servers\n{steps}"))), ..Picture::default() }
 }
 
 fn data(picture: &Picture) -> Value {

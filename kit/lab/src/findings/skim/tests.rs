@@ -24,7 +24,7 @@ fn a_group_that_does_not_commit_needs_all_events() {
         (String::from("S0 -> S1 RequestVote t2 refused"), true),
         (String::from("client 1 -> S0 KV.Get silent"), false),
     ] {
-        assert_eq!(is_raft_stuck(&trace_text::trace(&steps).into()), is_stuck, "{steps}");
+        assert_eq!(is_raft_stuck(&trace_text::trace(&steps)), is_stuck, "{steps}");
     }
 }
 
