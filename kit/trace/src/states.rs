@@ -1,8 +1,8 @@
 //! What a solution's view shows of figure 2, and how each step of a server changes it.
 //!
-//! Only the replay of a simulated run records this, in a [`file`] beside the events. A record gives
-//! its place among the events as the number of the last event before it. Servers are numbered as in
-//! the events, but inside a [`State`] they have their numbers in the group.
+//! Only the replay of a simulated run records this, in a [`mod@file`] beside the events. A record
+//! gives its place among the events as the number of the last event before it. Servers are numbered
+//! as in the events, but inside a [`State`] they have their numbers in the group.
 
 use crate::{Entries, EntryTerms, Incarnation, Role, TermRun};
 use serde::{Deserialize, Serialize};

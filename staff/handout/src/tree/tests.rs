@@ -214,7 +214,7 @@ fn lines_that_name_what_is_left_out_go_and_no_others() {
     for (path, text, expected) in [
         (
             "Cargo.toml",
-            "[workspace]\nmembers = [\n    \"raft\",\n    'staff',\n    \"fuzz\", \"rsm\",\n]\n\
+            "[workspace]\nmembers = [\n    \"raft\",\n    'staff',\n    \"checks\", \"rsm\",\n]\n\
              [workspace.dependencies]\n# Why.\nstory.path=\"kit/trace-text\"\nlog = \"1\"\n\
              [profile.dev.package]\nstaff = { debug = false }\n",
             "[workspace]\ndefault-members = [\"raft\", \"rsm\", \"kvraft\", \"shardctrler\", \
