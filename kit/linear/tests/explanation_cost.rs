@@ -51,7 +51,11 @@ impl Model for Counting {
 fn a_stale_read_among_few_values_is_explained_briefly_and_cheaply() {
     let log = include_bytes!("histories/few-values.log");
     let recording = format::read(log, FailedCas::default()).unwrap();
-    let AnyHistory::Register(history) = recording.history else { panic!("not a register") };
+    let AnyHistory::Register(mut history) = recording.history else { panic!("not a register") };
+    // The limits below are for Knossos's meaning, in which a read of `nil` reports nothing.
+    let reads_of_nil =
+        history.operations.iter_mut().filter(|it| it.operation == Operation::Read(None));
+    reads_of_nil.for_each(|read| read.returned = None);
     let model = Counting::default();
     let checked = check(&model, &history.operations, &Limits::default());
     let violation = checked.verdict.violation().expect("a read is stale");
