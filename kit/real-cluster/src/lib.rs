@@ -43,14 +43,3 @@ pub use clerk::Clerk;
 pub use client::ClusterClient;
 pub use config::{Config, ServerEntry, TlsFiles};
 pub use server::run;
-
-/// Returns the reason why a history is not known to be linearizable.
-fn linearizability_problem(verdict: &linear::Verdict) -> Option<String> {
-    match verdict {
-        linear::Verdict::Ok => None,
-        linear::Verdict::Illegal(violation) => Some(violation.to_string()),
-        linear::Verdict::Unknown => Some(
-            "the check took too long, so it is unknown whether the history is linearizable".into(),
-        ),
-    }
-}

@@ -1,7 +1,6 @@
 //! The service of the default edition: puts and appends, each of which is executed once.
 
 use super::{Execute, Replica, Service, Setup};
-use crate::linearizability_problem;
 use crate::request::{Operation, Outcome, Request};
 use kvraft::{Clerk, KvServer};
 use labrpc::{ClientEnd, Server};
@@ -56,6 +55,12 @@ impl Service for Appends {
                 returned: Some(operation.returned),
             });
         }
-        linearizability_problem(&history.check(&Limits::default()).verdict)
+        match history.check(&Limits::default()).verdict {
+            linear::Verdict::Ok => None,
+            linear::Verdict::Illegal(violation) => Some(violation.to_string()),
+            linear::Verdict::Unknown => Some(String::from(
+                "the check took too long, so it is unknown whether the history is linearizable",
+            )),
+        }
     }
 }
