@@ -1,6 +1,7 @@
 //! Reads and writes archives of files.
 
-use checks::tree::{about, write_file};
+use checks::tree::write_file;
+use course::{Result, about};
 use flate2::Compression;
 use flate2::read::GzDecoder;
 use flate2::write::GzEncoder;
@@ -10,14 +11,14 @@ use std::fs::File;
 use std::path::Path;
 
 /// Replaces a folder with the contents of a `.tar.gz`.
-pub fn unpack(archive: &Path, folder: &Path) -> Result<(), String> {
+pub fn unpack(archive: &Path, folder: &Path) -> Result<()> {
     remove(folder)?;
     let file = File::open(archive).map_err(about(archive))?;
     tar::Archive::new(GzDecoder::new(file)).unpack(folder).map_err(about(archive))
 }
 
 /// Writes a `.tar.gz`.
-pub fn pack(files: &Tree, archive: &Path) -> Result<(), String> {
+pub fn pack(files: &Tree, archive: &Path) -> Result<()> {
     let compress = || {
         let mut builder = tar::Builder::new(GzEncoder::new(Vec::new(), Compression::best()));
         for (path, bytes) in files {

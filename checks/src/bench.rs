@@ -2,13 +2,13 @@
 
 use crate::check::programs::{cargo, run};
 use crate::cli::Arguments;
-use crate::problem::Problem;
-use checks::tree::{about, root};
+use checks::tree::root;
+use course::{Result, about};
 use staff::work_tree::target_directory;
 use std::path;
 use std::process::Command;
 
-pub fn bench(arguments: &Arguments) -> Result<String, Problem> {
+pub fn bench(arguments: &Arguments) -> Result<String> {
     let mut bench = cargo(&["bench", "--package=checks", "--features=simulators"]);
     for (name, folder) in [("COURSE", &arguments.go_kit), ("HISTORIES", &arguments.histories)] {
         if let Some(folder) = folder {

@@ -52,8 +52,7 @@ mod upgrades;
 mod valgrind;
 
 use crate::cli::{Arguments, Command};
-use crate::problem::Problem;
-use course::Course;
+use course::{Course, Error, Result};
 use serde::{Deserialize, Serialize};
 use staff::folder_lock::FolderLock;
 use staff::work_tree::target_directory;
@@ -80,15 +79,11 @@ struct Outcome {
     not_checked: Vec<String>,
     /// Whether a missing tool is the reason for one of them.
     lacks_tool: bool,
-    problem: Option<Problem>,
+    problem: Option<Error>,
 }
 
 /// `words` are the command line, which the process of each step gets too.
-pub fn check(
-    course: &Course,
-    arguments: &Arguments,
-    words: &[OsString],
-) -> Result<String, Problem> {
+pub fn check(course: &Course, arguments: &Arguments, words: &[OsString]) -> Result<String> {
     if let Some(name) = &arguments.in_step {
         step_process::run(course, arguments, &steps::job_named(course, name)?);
     }

@@ -19,10 +19,9 @@ mod verdicts;
 use crate::cli::Arguments;
 use crate::gate_sample;
 use crate::places;
-use crate::problem::Problem;
 use checks::links::dead_links;
 use checks::tree::root;
-use course::{Course, LabKind, Part};
+use course::{Course, Error, LabKind, Part, Result};
 use handout::editions;
 use handout::leak_check::SolutionLines;
 use handout::through::{Style, Through};
@@ -46,7 +45,7 @@ const SEEDS_OF_LATER_LABS: u32 = 4;
 const SEEDS_TO_FAIL: u32 = 2;
 
 /// Checks every tree, or only those that the arguments select.
-pub fn check_course(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
+pub fn check_course(course: &Course, arguments: &Arguments) -> Result<String> {
     let began = Instant::now();
     let mut trees = trees_to_check(course, arguments.through.as_deref(), arguments.bare)?;
     if arguments.sample && trees.len() > 1 {
@@ -77,22 +76,18 @@ fn short_name(tree: &Through) -> &str {
 }
 
 /// Returns a word for each tree, by which the steps select it.
-pub fn tree_names(course: &Course) -> Result<Vec<String>, Problem> {
+pub fn tree_names(course: &Course) -> Result<Vec<String>> {
     let trees = trees_to_check(course, None, false)?;
     Ok(trees.iter().map(|tree| short_name(tree).to_owned()).collect())
 }
 
 /// Returns the tree that `THROUGH` and `BARE` name. Without them, returns all trees, the bare and
 /// the guided handout first.
-fn trees_to_check(
-    course: &Course,
-    named: Option<&str>,
-    is_bare: bool,
-) -> Result<Vec<Through>, Problem> {
+fn trees_to_check(course: &Course, named: Option<&str>, is_bare: bool) -> Result<Vec<Through>> {
     let bare = Through::nothing(course).in_style(Style::Bare);
     let style = if is_bare { Style::Bare } else { Style::Guided };
     Ok(match named {
-        Some(part) => vec![Through::part(course, part).map_err(Problem::Usage)?.in_style(style)],
+        Some(part) => vec![Through::part(course, part).map_err(Error::usage)?.in_style(style)],
         None if is_bare => vec![bare],
         None => [vec![bare], Through::all(course)].concat(),
     })
@@ -110,20 +105,20 @@ struct TreeCheck<'c> {
 }
 
 impl TreeCheck<'_> {
-    fn run(&self) -> Result<(), Problem> {
+    fn run(&self) -> Result<()> {
         let through = self.tree;
         self.run_step("can be made", || Ok(self.work_tree.make(&tree(&root(), through)?)?))?;
         self.run_step("is formatted", || self.work_tree.check_formatting())?;
         self.run_step("contains no line of a solution", || {
             let solutions = SolutionLines::read(through)?;
-            Problem::of(&solutions.leaks_in(&self.work_tree.read()?, through.open()))
+            Error::of(&solutions.leaks_in(&self.work_tree.read()?, through.open()))
         })?;
         self.run_step("compiles without warnings", || {
             self.work_tree.check_no_warnings(&["--workspace", "--all-targets"])
         })?;
         if through.filled().is_empty() {
             // Some pages of the guide are not handed out, and no other page may link to them.
-            self.run_step("has no dead links", || Problem::of(&dead_links(&self.work_tree.tree)))?;
+            self.run_step("has no dead links", || Error::of(&dead_links(&self.work_tree.tree)))?;
         }
         self.test_parts(&self.parts_that_must_pass(), Expected::Passes)?;
         // This compiles every test program.
@@ -141,20 +136,20 @@ impl TreeCheck<'_> {
         Ok(())
     }
 
-    fn check_contract(&self) -> Result<(), Problem> {
+    fn check_contract(&self) -> Result<()> {
         let least = read_crates(&root().join(CONTRACT))?;
         self.work_tree.make(&with_crates(&tree(&root(), self.tree)?, &least))?;
         self.work_tree.check_no_warnings(&["--workspace", "--all-targets"])
     }
 
     /// Checks that `cargo run` shows the next step, and that `cargo test NAME` runs a graded test.
-    fn check_plain_cargo(&self) -> Result<(), Problem> {
+    fn check_plain_cargo(&self) -> Result<()> {
         let (has_passed, said) = self.work_tree.cargo(&["run"])?;
         if !has_passed || !said.contains("\nnext  ") {
-            return Err(Problem::Found(format!("cargo run does not show the next step:\n{said}")));
+            return Err(Error::found(format!("cargo run does not show the next step:\n{said}")));
         }
         if said.contains("warning") {
-            return Err(Problem::Found(format!("cargo run prints a warning:\n{said}")));
+            return Err(Error::found(format!("cargo run prints a warning:\n{said}")));
         }
         let first = self.course.first_part();
         let name = &first.tests[0].name;
@@ -162,21 +157,17 @@ impl TreeCheck<'_> {
         let must_pass = self.tree.filled().contains(&first.name);
         let line = format!("test {name} ... {}", if must_pass { "ok" } else { "FAILED" });
         if has_passed != must_pass || !said.contains(&line) {
-            return Err(Problem::Found(format!("cargo test does not print {line:?}:\n{said}")));
+            return Err(Error::found(format!("cargo test does not print {line:?}:\n{said}")));
         }
         // Cargo stops at the first program that fails, so that must not belong to a later part.
         // With more parts filled in, their tests would take minutes.
         if self.tree.filled().len() <= 2 && !self.work_tree.cargo(&["test"])?.1.contains(&line) {
-            return Err(Problem::Found(format!("plain cargo test does not reach {name}")));
+            return Err(Error::found(format!("plain cargo test does not reach {name}")));
         }
         Ok(())
     }
 
-    fn run_step(
-        &self,
-        what: &str,
-        check: impl FnOnce() -> Result<(), Problem>,
-    ) -> Result<(), Problem> {
+    fn run_step(&self, what: &str, check: impl FnOnce() -> Result<()>) -> Result<()> {
         let began = Instant::now();
         check().map_err(|problem| problem.at(&format!("the check {what:?} failed")))?;
         println!("{}: {what}, {}", self.tree, format_elapsed(began));
@@ -199,7 +190,7 @@ impl TreeCheck<'_> {
 
     /// Returns the next part, or every part if nothing is filled in. A hunt's scenario need not
     /// reach an open task, and a part that only extends earlier code has none.
-    fn parts_that_must_fail(&self) -> Result<Vec<String>, Problem> {
+    fn parts_that_must_fail(&self) -> Result<Vec<String>> {
         if self.tree.filled().is_empty() {
             let tested = self.course.parts.iter().filter(|part| !part.is_hunt());
             return Ok(tested.map(|part| part.name.clone()).collect());
@@ -213,7 +204,7 @@ impl TreeCheck<'_> {
     }
 
     /// Runs the tests of these parts in simulation, and in a full check also on real threads.
-    fn test_parts(&self, parts: &[String], expected: Expected) -> Result<(), Problem> {
+    fn test_parts(&self, parts: &[String], expected: Expected) -> Result<()> {
         let Some(first) = parts.first() else { return Ok(()) };
         let names = parts.join(" ");
         let (what, seeds, with_seeds) = match expected {
@@ -248,7 +239,7 @@ impl TreeCheck<'_> {
         make: &[&str],
         parts: &[String],
         expected: Expected,
-    ) -> Result<(), Problem> {
+    ) -> Result<()> {
         let mut make = make.to_vec();
         // A test that ends at an open task gains nothing from the optimizer.
         if self.arguments.sample || expected == Expected::FailsByName {
@@ -268,6 +259,6 @@ impl TreeCheck<'_> {
         let mut tests =
             tests.filter(|(part, test)| names.contains(&part.name) || names.contains(&test.name));
         let judged = tests.try_for_each(|(part, test)| judge(&results, part, test, expected, open));
-        judged.map_err(Problem::Found)
+        judged.map_err(Error::found)
     }
 }

@@ -1,7 +1,7 @@
 //! Turns a [`Call`] of `checks` into its arguments.
 
 use crate::check::steps::{GATE, NIGHTLY, STEPS};
-use course::{Call, Course, Environment, settings};
+use course::{Call, Course, Environment, Error, Result, settings};
 use staff::zoo::patch::{Kind, Zoo};
 use std::ffi::OsString;
 use std::num::{NonZeroU32, NonZeroUsize};
@@ -112,20 +112,22 @@ pub struct Arguments {
 }
 
 /// Reads the words after `checks`. The error says what is wrong with them.
-pub fn parse(words: &[OsString], environment: Environment) -> Result<Arguments, String> {
+pub fn parse(words: &[OsString], environment: Environment) -> Result<Arguments> {
     let read = match words {
-        [] => Err(String::from("no command given: name one, such as check or zoo")),
+        [] => Err("no command given: name one, such as check or zoo".into()),
         [flag, step, rest @ ..] if flag == IN_STEP => {
             let in_step = Some(step.to_string_lossy().into_owned());
             return Ok(Arguments { in_step, ..parse(rest, environment)? });
         }
         _ if words.iter().any(|word| word == "-h" || word == "--help") => Ok(Arguments::default()),
-        _ => Call::read(words, environment).and_then(arguments_of),
+        _ => Call::read(words, environment).map_err(Error::from).and_then(arguments_of),
     };
-    read.map_err(|wrong| format!("{wrong}\n`make help-all` lists the commands and their settings"))
+    read.map_err(|wrong| {
+        Error::usage(wrong).and("\n`make help-all` lists the commands and their settings")
+    })
 }
 
-fn arguments_of(mut call: Call) -> Result<Arguments, String> {
+fn arguments_of(mut call: Call) -> Result<Arguments> {
     ignore_those_of_others(&mut call, &course::edition().course);
     let command = take_command(&mut call)?;
     let keep = call.is_on(settings::KEEP).then(|| String::from("--keep"));
@@ -163,13 +165,13 @@ fn arguments_of(mut call: Call) -> Result<Arguments, String> {
         _ => arguments.names = call.texts()?,
     }
     if arguments.dir.is_some() && ![Command::ZooExplain, Command::ZooSeveral].contains(&command) {
-        return Err(String::from("only checks zoo explain and checks zoo several take --dir"));
+        return Err("only checks zoo explain and checks zoo several take --dir".into());
     }
     Ok(arguments)
 }
 
 /// Returns the command, and leaves the call with the words that belong to it.
-fn take_command(call: &mut Call) -> Result<Command, String> {
+fn take_command(call: &mut Call) -> Result<Command> {
     let name = call.command.name;
     if let Some((_, steps)) = STEP_TARGETS.iter().find(|(target, _)| *target == name) {
         call.words = steps.split(' ').map(OsString::from).collect();
@@ -217,7 +219,7 @@ fn ignore_those_of_others(call: &mut Call, course: &Course) {
     }
 }
 
-fn zoo_command(word: &str) -> Result<Command, String> {
+fn zoo_command(word: &str) -> Result<Command> {
     const USE: &str = "use checks zoo check, correct, alarms, bugs, explain, several, hunt, \
                        verdicts or grades";
     match word {
@@ -230,8 +232,8 @@ fn zoo_command(word: &str) -> Result<Command, String> {
         "hunt" => Ok(Command::ZooHunt),
         "verdicts" => Ok(Command::ZooVerdicts),
         "grades" => Ok(Command::ZooGrades),
-        "" => Err(format!("no action given: {USE}")),
-        word => Err(format!("there is no action {word:?}: {USE}")),
+        "" => Err(format!("no action given: {USE}").into()),
+        word => Err(format!("there is no action {word:?}: {USE}").into()),
     }
 }
 

@@ -6,9 +6,8 @@
 //!
 //! This module relies on no layout of the build. Cargo makes each file again that the copy lacks.
 
-use course::{cargo, root};
+use course::{Result, about, cargo, root};
 use handout::build;
-use handout::files::about;
 use labos::files::{is_executable, set_modified};
 use staff::work_tree::remove;
 use std::fs;
@@ -31,7 +30,7 @@ pub struct BuiltTree<'p> {
 
 /// Replaces the files and the build of `copy`, unless it has a build already. `without` names the
 /// packages of this workspace whose builds are left out. Cargo may be at work in `origin`.
-pub fn start(copy: BuiltTree, origin: BuiltTree, without: &[String]) -> Result<(), String> {
+pub fn start(copy: BuiltTree, origin: BuiltTree, without: &[String]) -> Result<()> {
     let built = origin.build.join(PROFILE);
     if copy.build.join(PROFILE).exists() || !built.exists() {
         return Ok(());
@@ -61,7 +60,7 @@ fn is_worth_copying(path: &Path, file: &Path) -> bool {
 
 /// Copies the files with their times, except those that change meanwhile. All files of the copy
 /// therefore existed together at one moment. `is_wanted` gets a relative and a full path.
-fn copy_files(from: &Path, to: &Path, is_wanted: fn(&Path, &Path) -> bool) -> Result<(), String> {
+fn copy_files(from: &Path, to: &Path, is_wanted: fn(&Path, &Path) -> bool) -> Result<()> {
     fs::create_dir_all(to).map_err(about(to))?;
     let paths = list_files(from, Path::new("")).map_err(about(from))?;
     let mut copied: Vec<(PathBuf, SystemTime)> = Vec::new();
@@ -112,7 +111,7 @@ fn modified(file: &Path) -> io::Result<SystemTime> {
     fs::metadata(file)?.modified()
 }
 
-fn remove_packages(build: &Path, packages: &[String]) -> Result<(), String> {
+fn remove_packages(build: &Path, packages: &[String]) -> Result<()> {
     // Later versions of Cargo clean only a folder with this mark.
     let mark = build.join("CACHEDIR.TAG");
     fs::write(&mark, "Signature: 8a477f597d28d172789f06886806bc55\n").map_err(about(&mark))?;
@@ -121,7 +120,9 @@ fn remove_packages(build: &Path, packages: &[String]) -> Result<(), String> {
     clean.current_dir(root()).env("CARGO_TARGET_DIR", build).env("CARGO_BUILD_BUILD_DIR", build);
     let output = build::output(&mut clean)?;
     if !output.status.success() {
-        return Err(format!("cargo clean failed:\n{}", String::from_utf8_lossy(&output.stderr)));
+        return Err(
+            format!("cargo clean failed:\n{}", String::from_utf8_lossy(&output.stderr)).into()
+        );
     }
     Ok(())
 }

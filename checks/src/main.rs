@@ -24,34 +24,31 @@ mod tested_part;
 mod zoo;
 
 use cli::Command;
-use course::Course;
-use handout::{capture, problem};
-use problem::{KIT_FAULT, Problem, print_outcome};
+use course::{Course, Error, Result};
+use handout::capture;
 use std::ffi::OsString;
-use std::panic::catch_unwind;
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    // If this program itself panics, the exit code reports a fault of the kit.
-    ExitCode::from(catch_unwind(|| print_outcome(run_command_line())).unwrap_or(KIT_FAULT))
+    course::run_command(run_command_line)
 }
 
 /// Returns what the command did. If a check found no problem, this begins with PASS.
-fn run_command_line() -> Result<String, Problem> {
+fn run_command_line() -> Result<String> {
     labos::usage::lift_default_limits();
     let words: Vec<OsString> = std::env::args_os().skip(1).collect();
     if words.first().is_some_and(|word| word == "make") {
         course::restart_if_outdated().map_err(|error| error.to_string())?;
     }
     let course = Course::try_load()?;
-    let arguments = cli::parse(&words, &|name| std::env::var_os(name)).map_err(Problem::Usage)?;
+    let arguments = cli::parse(&words, &|name| std::env::var_os(name))?;
     let concerns_whole_tree = matches!(
         arguments.command,
         Command::Bench | Command::Check | Command::CheckAll | Command::Selftest | Command::Sweep
     );
     if concerns_whole_tree && !course::edition().is_main() {
         let advice = "leave EDITION out; `make check-all` checks all editions";
-        return Err(Problem::Usage(format!("this command concerns the whole kit: {advice}")));
+        return Err(Error::usage(format!("this command concerns the whole kit: {advice}")));
     }
     let passed = match arguments.command {
         Command::Help => return Ok(cli::HELP.to_owned()),

@@ -3,30 +3,30 @@
 
 use crate::check::programs::package_metadata;
 use crate::copied_build::{self, BuiltTree, KIT_FOLDERS};
-use course::{Course, root};
+use course::{Course, Result, root};
 use staff::work_tree::{WorkTree, target_directory};
 use staff::zoo::plant::Planter;
 use std::path::Path;
 
 /// The place for a copy of this tree, in which a step may plant a bug.
-pub fn for_clone() -> Result<WorkTree, String> {
+pub fn for_clone() -> Result<WorkTree> {
     start_from_this_tree("course/clone", &KIT_FOLDERS)
 }
 
 /// The place for handouts and learners' trees. Their kit has no tests, so it is compiled again.
-pub fn for_handout() -> Result<WorkTree, String> {
+pub fn for_handout() -> Result<WorkTree> {
     start_from_this_tree("course", &[])
 }
 
 /// Returns a planter, whose trees are in the place for handouts.
-pub fn planter(course: &Course) -> Result<Planter, String> {
+pub fn planter(course: &Course) -> Result<Planter> {
     // Every command takes the planter's lock first, so no two wait for each other.
     let planter = Planter::new(course, &target_directory())?;
     for_handout()?;
     Ok(planter)
 }
 
-fn start_from_this_tree(folder: &str, reused: &[&str]) -> Result<WorkTree, String> {
+fn start_from_this_tree(folder: &str, reused: &[&str]) -> Result<WorkTree> {
     let target = target_directory();
     let work_tree = WorkTree::in_folder(&target.join(folder))?;
     let origin = BuiltTree { tree: root(), build: &target };
@@ -36,7 +36,7 @@ fn start_from_this_tree(folder: &str, reused: &[&str]) -> Result<WorkTree, Strin
 }
 
 /// Returns the packages of this tree that are in none of these folders.
-fn packages_outside(folders: &[&str]) -> Result<Vec<String>, String> {
+fn packages_outside(folders: &[&str]) -> Result<Vec<String>> {
     let mut names = Vec::new();
     for package in package_metadata(root(), "--no-deps")? {
         let manifest = Path::new(package["manifest_path"].as_str().unwrap_or_default());

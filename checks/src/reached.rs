@@ -2,9 +2,8 @@
 //! each situation (`tests/reached.toml`). The runner compares a student's seeds with these numbers.
 
 use crate::check::programs::lab;
-use crate::problem::Problem;
-use checks::tree::{about, replace_file, root};
-use course::{Course, Edition, LabKind, Make, Situation, edition};
+use checks::tree::{replace_file, root};
+use course::{Course, Edition, Error, LabKind, Make, Result, Situation, about, edition};
 use staff::results::Results;
 use staff::work_tree::target_directory;
 use std::collections::BTreeMap;
@@ -34,7 +33,7 @@ pub fn shares() -> impl Iterator<Item = (&'static str, u32)> {
     })
 }
 
-pub fn record_reached(course: &Course, seeds: Option<NonZeroU32>) -> Result<String, Problem> {
+pub fn record_reached(course: &Course, seeds: Option<NonZeroU32>) -> Result<String> {
     let seeds = seeds.map_or(DEFAULT_SEEDS, NonZeroU32::get);
     record(course, seeds, Rows::new())?;
     let table = edition().coverage_file();
@@ -43,14 +42,14 @@ pub fn record_reached(course: &Course, seeds: Option<NonZeroU32>) -> Result<Stri
 }
 
 /// Measures these tests again, adds the missing rows, and removes those of deleted tests.
-pub fn record_new_tests(course: &Course, new: &[&str]) -> Result<(), Problem> {
+pub fn record_new_tests(course: &Course, new: &[&str]) -> Result<()> {
     let mut rows = rows_in(&edition().read_coverage()?);
     rows.retain(|test, _| !new.contains(&test.as_str()));
     record(course, DEFAULT_SEEDS, rows)
 }
 
 /// Writes the table. Only the tests that `rows` lacks are simulated.
-fn record(course: &Course, seeds: u32, mut rows: Rows) -> Result<(), Problem> {
+fn record(course: &Course, seeds: u32, mut rows: Rows) -> Result<()> {
     // A few tests are done before the optimized build would be.
     let build = if rows.is_empty() { "--optimized=1" } else { "--optimized=0" };
     let mut text = FILE_HEADER.to_owned();
@@ -79,7 +78,7 @@ fn rows_in(table: &str) -> Rows {
 }
 
 /// Returns the rows of one test.
-fn format_test_counts(test: &str, results: &Results) -> Result<String, String> {
+fn format_test_counts(test: &str, results: &Results) -> Result<String> {
     let of_runs: Option<Vec<_>> = results.runs(test).iter().map(|run| run.reached()).collect();
     let of_runs =
         of_runs.ok_or_else(|| format!("{test}: a run has no record of what it reached"))?;
@@ -99,12 +98,7 @@ fn format_test_counts(test: &str, results: &Results) -> Result<String, String> {
 
 /// Simulates tests with the runner of this tree, whose output appears on the screen. Every run must
 /// pass.
-pub fn simulate(
-    edition: &Edition,
-    tests: &[&str],
-    seeds: u32,
-    build: &str,
-) -> Result<Results, Problem> {
+pub fn simulate(edition: &Edition, tests: &[&str], seeds: u32, build: &str) -> Result<Results> {
     let json = target_directory().join("reached.json");
     // The results of an earlier run must not count.
     let _ = fs::remove_file(&json);
@@ -115,7 +109,7 @@ pub fn simulate(
     command.status().map_err(|error| format!("cargo cannot be started: {error}"))?;
     let results = Results::read(&fs::read(&json).map_err(about(&json))?)?;
     if let Some((test, run)) = results.all().find(|(_, run)| run.verdict != "pass") {
-        return Err(Problem::Found(format!("{test}: {}", run.summary())));
+        return Err(Error::found(format!("{test}: {}", run.summary())));
     }
     match results.not_run() {
         None => Ok(results),

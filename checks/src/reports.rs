@@ -27,7 +27,8 @@ pub mod excerpt;
 #[cfg(test)]
 mod tests;
 
-use crate::tree::{Source, about, files_below, read_text, root};
+use crate::tree::{Source, files_below, read_text, root};
+use course::{Result, about};
 use std::path::{Path, PathBuf};
 
 /// The command that rewrites the stored reports and the samples.
@@ -51,7 +52,7 @@ pub struct StoredReport {
 }
 
 /// Reads all stored reports, in the order of their names.
-pub fn read_all() -> Result<Vec<StoredReport>, String> {
+pub fn read_all() -> Result<Vec<StoredReport>> {
     let folder = root().join(FOLDER);
     let is_other = |path: &Path| path.extension().is_none_or(|extension| extension != "txt");
     let mut files = files_below(&folder, |_| false, is_other)?;
@@ -65,7 +66,7 @@ pub fn read_all() -> Result<Vec<StoredReport>, String> {
 }
 
 impl StoredReport {
-    pub fn parse(name: &str, text: &str) -> Result<StoredReport, String> {
+    pub fn parse(name: &str, text: &str) -> Result<StoredReport> {
         let (header, output) = text.split_once("\n\n").unwrap_or((text, ""));
         let mut edition = None;
         let mut bug = None;
@@ -80,7 +81,8 @@ impl StoredReport {
                 _ => {
                     return Err(format!(
                         "unknown line {line:?}: use Edition, Bug, Command and Screen"
-                    ));
+                    )
+                    .into());
                 }
             }
         }
@@ -131,7 +133,7 @@ pub fn begins_hidden_passage(line: &str) -> bool {
 }
 
 /// Returns the text of a page, with each sample taken from its stored report.
-pub fn with_samples(page: &Source, stored: &[StoredReport]) -> Result<String, String> {
+pub fn with_samples(page: &Source, stored: &[StoredReport]) -> Result<String> {
     let mut text = String::new();
     let mut lines = (1..).zip(page.text.split_inclusive('\n')).peekable();
     while let Some((number, line)) = lines.next() {
@@ -156,7 +158,7 @@ pub fn with_samples(page: &Source, stored: &[StoredReport]) -> Result<String, St
     Ok(text)
 }
 
-fn sample(marker: &str, shows_command: bool, stored: &[StoredReport]) -> Result<String, String> {
+fn sample(marker: &str, shows_command: bool, stored: &[StoredReport]) -> Result<String> {
     let inner = marker[MARKER.len()..].trim_end().strip_suffix(" -->");
     let (name, parts) = inner
         .and_then(|inner| inner.split_once(": "))

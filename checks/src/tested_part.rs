@@ -1,8 +1,7 @@
 //! Runs `make test` for one part in a work tree, and reads its verdict.
 
-use crate::problem::Problem;
 use checks::tree::read_text;
-use course::{Edition, Part};
+use course::{Edition, Error, Part, Result};
 use serde_json::Value;
 use staff::work_tree::{WorkTree, combined_output};
 use std::{fmt, fs, slice};
@@ -26,7 +25,7 @@ impl TestedPart {
         edition: &Edition,
         part: &Part,
         settings: &[&str],
-    ) -> Result<TestedPart, Problem> {
+    ) -> Result<TestedPart> {
         // An earlier look at the same code must not count.
         let stored_look = edition.look_in(&work_tree.build, part);
         let _ = fs::remove_file(&stored_look);
@@ -42,13 +41,13 @@ impl TestedPart {
         // `FIRST=1` stops the other tests.
         let is_verdict = last_line.starts_with(word) || !has_passed && last_line.contains("failed");
         if results.ended != ended || !is_verdict {
-            return Err(Problem::Found(format!("the command does not end with {word}:\n{output}")));
+            return Err(Error::found(format!("the command does not end with {word}:\n{output}")));
         }
         let json = read_text(&work_tree.results_file())?;
         let json: Value = serde_json::from_str(&json).map_err(|error| error.to_string())?;
         let look = json["second_look"][0].clone();
         if has_passed && look.is_null() {
-            return Err(Problem::Found(format!("the command takes no second look:\n{output}")));
+            return Err(Error::found(format!("the command takes no second look:\n{output}")));
         }
         let stored_look = fs::read_to_string(stored_look).unwrap_or_default();
         Ok(TestedPart { has_passed, look, stored_look, output, reports })

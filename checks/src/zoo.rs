@@ -24,9 +24,8 @@ mod verdicts;
 
 use crate::cli::{Arguments, Command};
 use crate::places;
-use crate::problem::Problem;
 use ::explain::catalogue::Catalogue;
-use course::Course;
+use course::{Course, Error, Result};
 use run::ZooRunner;
 use staff::work_tree::target_directory;
 use staff::zoo::patch::{Kind, Patch, Zoo};
@@ -35,13 +34,13 @@ use std::time::Instant;
 
 const MISTAKES_FOLDER: &str = "kit/explain/catalogue/mistakes";
 
-pub fn zoo(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
+pub fn zoo(course: &Course, arguments: &Arguments) -> Result<String> {
     let began = Instant::now();
     let mut zoo = Zoo::read(course)?;
     if let Some(folder) =
         arguments.dir.as_ref().filter(|_| arguments.command == Command::ZooExplain)
     {
-        zoo = zoo.with_bugs_from(folder, course).map_err(Problem::Usage)?;
+        zoo = zoo.with_bugs_from(folder, course).map_err(Error::usage)?;
     }
     zoo.of(Kind::Bug).try_for_each(check_mistake)?;
     let planter = match arguments.command {
@@ -65,7 +64,7 @@ pub fn zoo(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
     Ok(format!("{done}, {:.1} s", began.elapsed().as_secs_f64()))
 }
 
-fn check(runner: &ZooRunner) -> Result<String, Problem> {
+fn check(runner: &ZooRunner) -> Result<String> {
     let kinds =
         [(Kind::Correct, "correct variations"), (Kind::Bug, "bugs"), (Kind::Cheat, "cheats")];
     let mut done = Vec::new();
@@ -85,11 +84,11 @@ fn check(runner: &ZooRunner) -> Result<String, Problem> {
 }
 
 /// Checks that the catalogue has the mistake that a bug's header names.
-fn check_mistake(bug: &Patch) -> Result<(), String> {
+fn check_mistake(bug: &Patch) -> Result<()> {
     match &bug.mistake {
         Some(id) if Catalogue::get().mistake(id).is_none() => {
             let file = bug.file.display();
-            Err(format!("{file}: no mistake has the id {id:?}; {MISTAKES_FOLDER} lists all"))
+            Err(format!("{file}: no mistake has the id {id:?}; {MISTAKES_FOLDER} lists all").into())
         }
         _ => Ok(()),
     }
@@ -100,5 +99,7 @@ fn a_bug_names_a_mistake_of_the_catalogue() {
     let bug = sample::bug("votes-twice", 1);
     assert_eq!(check_mistake(&bug), Ok(()));
     let problem = check_mistake(&Patch { mistake: Some("votes".into()), ..bug }).unwrap_err();
-    assert!(problem.starts_with("votes-twice.patch: no mistake has the id \"votes\"; kit/"));
+    assert!(
+        problem.message.starts_with("votes-twice.patch: no mistake has the id \"votes\"; kit/")
+    );
 }

@@ -5,7 +5,7 @@ use crate::grade::limits::LIMIT_VARIABLES;
 use crate::isolation::Sandbox;
 use crate::{exercise, grade};
 use course::commands::{self, Program};
-use course::{Call, Environment, settings};
+use course::{Call, Environment, Error, Result, settings};
 use handout::Order;
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -36,14 +36,16 @@ pub enum Command {
 }
 
 /// Reads the words after `staff`. The error says what is wrong with them.
-pub fn parse(words: &[OsString], environment: Environment) -> Result<Command, String> {
+pub fn parse(words: &[OsString], environment: Environment) -> Result<Command> {
     let read = match words {
-        [] => Err(String::from("no command given: name one, such as grade or handout")),
+        [] => Err("no command given: name one, such as grade or handout".into()),
         _ if program_of(words) == Some(Program::Checks) => Ok(Command::OfChecks),
         _ if words.iter().any(|word| word == "-h" || word == "--help") => Ok(Command::Help),
-        _ => Call::read(words, environment).and_then(command_of),
+        _ => Call::read(words, environment).map_err(Error::from).and_then(command_of),
     };
-    read.map_err(|wrong| format!("{wrong}\n`make help-all` lists the commands and their settings"))
+    read.map_err(|wrong| {
+        Error::usage(wrong).and("\n`make help-all` lists the commands and their settings")
+    })
 }
 
 fn program_of(words: &[OsString]) -> Option<Program> {
@@ -51,18 +53,18 @@ fn program_of(words: &[OsString]) -> Option<Program> {
     commands::Command::named(name.to_str()?).map(|command| command.program)
 }
 
-fn command_of(call: Call) -> Result<Command, String> {
+fn command_of(call: Call) -> Result<Command> {
     match call.command.name {
         "help" => Ok(Command::Help),
         "handout" => handout_order(&call).map(Command::Handout),
         "exercise" => exercise_arguments(&call).map(Command::Exercise),
         "grade" => grade_arguments(&call).map(Command::Grade),
         "appeal" => appeal_arguments(&call).map(Command::Appeal),
-        _ => Err(call.unknown()),
+        _ => Err(call.unknown().into()),
     }
 }
 
-fn handout_order(call: &Call) -> Result<Order, String> {
+fn handout_order(call: &Call) -> Result<Order> {
     Ok(Order {
         directory: directory(call)?.ok_or("no directory given: make handout DIR=../my-raft")?,
         through: call.get(settings::THROUGH),
@@ -73,7 +75,7 @@ fn handout_order(call: &Call) -> Result<Order, String> {
     })
 }
 
-fn exercise_arguments(call: &Call) -> Result<exercise::Arguments, String> {
+fn exercise_arguments(call: &Call) -> Result<exercise::Arguments> {
     let missing = |what| format!("no {what} given: make exercise BUG=17 DIR=../hunt");
     let directory = directory(call)?;
     Ok(exercise::Arguments {
@@ -83,13 +85,13 @@ fn exercise_arguments(call: &Call) -> Result<exercise::Arguments, String> {
 }
 
 /// Returns the directory for a tree, which is a setting or the only word.
-fn directory(call: &Call) -> Result<Option<PathBuf>, String> {
+fn directory(call: &Call) -> Result<Option<PathBuf>> {
     call.expect_at_most(1)?;
     let directory = call.get(settings::DIR).or_else(|| call.words.first().map(PathBuf::from));
     Ok(directory.filter(|path| !path.as_os_str().is_empty()))
 }
 
-fn grade_arguments(call: &Call) -> Result<grade::Arguments, String> {
+fn grade_arguments(call: &Call) -> Result<grade::Arguments> {
     report_ignored_by_grading(call);
     let arguments = grade::Arguments {
         paths: call.words.iter().map(PathBuf::from).collect(),
@@ -123,7 +125,7 @@ fn grade_arguments(call: &Call) -> Result<grade::Arguments, String> {
     }
 }
 
-fn appeal_arguments(call: &Call) -> Result<appeal::Arguments, String> {
+fn appeal_arguments(call: &Call) -> Result<appeal::Arguments> {
     call.expect_at_most(0)?;
     let missing = "no student given: make appeal STUDENT=alice OUT=../grades";
     Ok(appeal::Arguments {
@@ -135,7 +137,7 @@ fn appeal_arguments(call: &Call) -> Result<appeal::Arguments, String> {
     })
 }
 
-fn sandbox(call: &Call) -> Result<Sandbox, String> {
+fn sandbox(call: &Call) -> Result<Sandbox> {
     call.get(settings::SANDBOX).map_or(Ok(Sandbox::Required), |word| word.parse())
 }
 

@@ -9,9 +9,8 @@ use crate::work_tree::target_directory;
 use crate::zoo::firing;
 use crate::zoo::patch::{Kind, Patch, Zoo};
 use crate::zoo::plant::{self, Planter};
-use course::{Course, student_crates};
+use course::{Course, Error, Result, student_crates};
 use handout::files::root;
-use handout::problem::Problem;
 use handout::through::{Style, Through};
 use handout::tree::{self, Tree};
 use handout::{build, refuse_if_taken};
@@ -26,11 +25,11 @@ pub struct Arguments {
     pub directory: PathBuf,
 }
 
-pub fn exercise(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
+pub fn exercise(course: &Course, arguments: &Arguments) -> Result<String> {
     let zoo = Zoo::read(course)?;
-    let bug = find(&zoo, arguments.bug).map_err(Problem::Usage)?;
+    let bug = find(&zoo, arguments.bug).map_err(Error::usage)?;
     let directory = &arguments.directory;
-    refuse_if_taken(directory).map_err(Problem::Usage)?;
+    refuse_if_taken(directory).map_err(Error::usage)?;
     let planter = Planter::new(course, &target_directory())?;
     let tree = exercise_tree(course, &planter, &zoo, bug, tree::files(&root())?)?;
     compiles(&planter, &tree)?;
@@ -41,14 +40,14 @@ pub fn exercise(course: &Course, arguments: &Arguments) -> Result<String, Proble
 
 /// Returns the bug with this number. The error lists the numbers that exist. A bug that no test
 /// finds is not an exercise.
-fn find(zoo: &Zoo, number: u32) -> Result<&Patch, String> {
+fn find(zoo: &Zoo, number: u32) -> Result<&Patch> {
     let found = || zoo.of(Kind::Bug).filter(|bug| bug.survives.is_none());
-    found().find(|bug| bug.number == number).ok_or_else(|| {
+    Ok(found().find(|bug| bug.number == number).ok_or_else(|| {
         let numbers: BTreeSet<u32> = found().map(|bug| bug.number).collect();
         let is_there = zoo.of(Kind::Bug).any(|bug| bug.number == number);
         let what = if is_there { "no test finds bug" } else { "there is no bug" };
         format!("{what} {number}: choose one of {}", ranges(&numbers))
-    })
+    })?)
 }
 
 /// Formats numbers as ranges: `1 to 3, 7, 9 to 12`.
@@ -69,7 +68,7 @@ fn exercise_tree(
     zoo: &Zoo,
     bug: &Patch,
     mut files: Tree,
-) -> Result<Tree, String> {
+) -> Result<Tree> {
     let base = bug.bases.first().and_then(Option::as_deref);
     let mut sources = planter.sources(&zoo.stack(bug, base))?;
     for (path, text) in &mut sources {
@@ -99,13 +98,11 @@ fn without_hints(text: &str, before: &str) -> String {
 }
 
 /// Checks that the tree compiles without the statements that count firings.
-fn compiles(planter: &Planter, tree: &Tree) -> Result<(), String> {
+fn compiles(planter: &Planter, tree: &Tree) -> Result<()> {
     let packages: Vec<&str> = student_crates().iter().flat_map(|it| ["--package", it]).collect();
     let compiled = planter.make(tree)?.check_no_warnings(&packages);
-    compiled.map_err(|problem| {
-        let (Problem::Found(said) | Problem::NotChecked(said) | Problem::Usage(said)) = problem;
-        format!("the exercise does not compile without warnings:\n{said}")
-    })
+    compiled
+        .map_err(|said| format!("the exercise does not compile without warnings:\n{said}").into())
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! Lets only one command at a time use a folder. The system releases the lock when the command
 //! ends, even if it is killed.
 
-use handout::files::about;
+use course::{Result, about};
 use labos::lock::{Access, try_lock};
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -22,11 +22,11 @@ pub struct FolderLock {
 
 impl FolderLock {
     /// Creates the folder, and locks it. If another command is using it, says so and waits.
-    pub fn acquire(folder: &Path) -> Result<FolderLock, String> {
+    pub fn acquire(folder: &Path) -> Result<FolderLock> {
         FolderLock::with_access(folder, Access::Exclusive)
     }
 
-    pub(crate) fn with_access(folder: &Path, access: Access) -> Result<FolderLock, String> {
+    pub(crate) fn with_access(folder: &Path, access: Access) -> Result<FolderLock> {
         fs::create_dir_all(folder).map_err(about(folder))?;
         let path = folder.canonicalize().map_err(about(folder))?.join(LOCK_FILE);
         let held = || HELD.lock().unwrap_or_else(PoisonError::into_inner);

@@ -27,8 +27,7 @@ pub(crate) use testing::limits;
 
 use crate::isolation::{Confinement, Sandbox};
 use copies::comparison;
-use course::{Course, RunShare};
-use handout::problem::Problem;
+use course::{Course, Error, Result, RunShare};
 use handout::through::Through;
 use limits::TestLimits;
 use out_folder::Claim;
@@ -90,21 +89,22 @@ impl Arguments {
     }
 
     /// [`policy::settle`] completes the rules, once the saved grades are known.
-    fn rules(&self, course: &Course) -> Result<GradingRules, String> {
+    fn rules(&self, course: &Course) -> Result<GradingRules> {
         match self.rules.as_deref().filter(|_| self.parts.is_empty()) {
             Some(file) if Kind::named(file).is_some() && !file.exists() => {
-                Err(format!("RULES={} needs the parts too, such as PARTS=2A", file.display()))
+                Err(format!("RULES={} needs the parts too, such as PARTS=2A", file.display())
+                    .into())
             }
             Some(file) => GradingRules::read(file, course),
             None => GradingRules::mit(self.parts.clone()).validated(course),
         }
     }
 
-    fn read_roster(&self) -> Result<Option<Roster>, String> {
+    fn read_roster(&self) -> Result<Option<Roster>> {
         self.roster.as_deref().map(Roster::read).transpose()
     }
 
-    fn read_class(&self, roster: Option<&Roster>, out: &Path) -> Result<Class, String> {
+    fn read_class(&self, roster: Option<&Roster>, out: &Path) -> Result<Class> {
         class::read(&self.paths, &|folder, entry| {
             let named = self.student.clone().map(|name| Row { name, student: None });
             let rows = saved_grades::load_all(out).iter().map(Row::of).chain(named).collect();
@@ -112,7 +112,7 @@ impl Arguments {
         })
     }
 
-    fn through(&self, course: &Course) -> Result<Through, String> {
+    fn through(&self, course: &Course) -> Result<Through> {
         match &self.through {
             Some(part) => Through::part(course, part),
             None => Ok(Through::nothing(course)),
@@ -131,37 +131,36 @@ impl Arguments {
     }
 }
 
-pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
-    let mut rules = arguments.rules(course).map_err(Problem::Usage)?;
-    let limits = TestLimits::read(&rules, |name| env::var_os(name)).map_err(Problem::Usage)?;
-    let through = arguments.through(course).map_err(Problem::Usage)?;
+pub fn grade(course: &Course, arguments: &Arguments) -> Result<String> {
+    let mut rules = arguments.rules(course).map_err(Error::usage)?;
+    let limits = TestLimits::read(&rules, |name| env::var_os(name)).map_err(Error::usage)?;
+    let through = arguments.through(course).map_err(Error::usage)?;
     let parts = rules.graded_parts(course);
-    let roster = arguments.read_roster().map_err(Problem::Usage)?;
+    let roster = arguments.read_roster().map_err(Error::usage)?;
     let gradebook =
         roster.as_ref().map(|it| Gradebook::new(it, &parts, arguments.column.as_deref()));
-    let gradebook = gradebook.transpose().map_err(Problem::Usage)?;
-    let out = out_folder::find(arguments.out.as_deref()).map_err(Problem::Usage)?;
-    let class = arguments.read_class(roster.as_ref(), &out).map_err(Problem::Usage)?;
+    let gradebook = gradebook.transpose().map_err(Error::usage)?;
+    let out = out_folder::find(arguments.out.as_deref()).map_err(Error::usage)?;
+    let class = arguments.read_class(roster.as_ref(), &out).map_err(Error::usage)?;
 
-    out_folder::check(&out).map_err(Problem::Usage)?;
+    out_folder::check(&out).map_err(Error::usage)?;
     let mut claim = Claim::new(&out, arguments.share.is_some())?;
-    saved_grades::check_edition(&out).map_err(Problem::Usage)?;
+    saved_grades::check_edition(&out).map_err(Error::usage)?;
     let exports = Exports::load(&out);
     let has_uploads = !arguments.paths.is_empty();
     let of_columns = gradebook.as_ref().map(|it| it.check_columns(course, &exports, has_uploads));
-    let of_columns = of_columns.transpose().map_err(Problem::Usage)?;
+    let of_columns = of_columns.transpose().map_err(Error::usage)?;
     let saved = saved_grades::load_all(&out);
     let mut assigned =
-        rows::assign(class, roster.as_ref(), &saved, &parts).map_err(Problem::Usage)?;
+        rows::assign(class, roster.as_ref(), &saved, &parts).map_err(Error::usage)?;
     let corrections = Corrections::read(&out, course, &assigned.all_rows(&saved));
-    let corrections = corrections.map_err(Problem::Usage)?;
-    select(&mut assigned, arguments, &saved).map_err(Problem::Usage)?;
+    let corrections = corrections.map_err(Error::usage)?;
+    select(&mut assigned, arguments, &saved).map_err(Error::usage)?;
     let Assigned { works, listed, mut notices } = assigned;
     notices.extend(rules.replaced_points_notice(course));
     notices.extend(of_columns.into_iter().flatten());
     notices.iter().chain(&limits.notices).for_each(print_notice);
-    policy::settle(&mut rules, course, arguments, (&saved, &works), &out)
-        .map_err(Problem::Usage)?;
+    policy::settle(&mut rules, course, arguments, (&saved, &works), &out).map_err(Error::usage)?;
     let confinement =
         has_uploads.then(|| Confinement::find(&arguments.sandbox, &out)).transpose()?;
     let baseline = Baseline::begin(&out, &saved)?;
@@ -215,7 +214,7 @@ fn notice_of_busy_machine(graded: &[Graded]) -> Option<String> {
 }
 
 /// A job leaves the files of the whole class to the command that merges the results.
-fn end_job(share: RunShare, graded: &[Graded]) -> Result<String, Problem> {
+fn end_job(share: RunShare, graded: &[Graded]) -> Result<String> {
     notice_of_busy_machine(graded).iter().for_each(print_notice);
     let copies = Vec::from_iter(graded.iter().flat_map(|student| student.copies.clone()));
     own_files::notice_of_copies(&copies).iter().for_each(print_notice);
@@ -228,16 +227,16 @@ fn end_job(share: RunShare, graded: &[Graded]) -> Result<String, Problem> {
 }
 
 /// Keeps only the submission of the student whom the command names, if it names one.
-fn select(assigned: &mut Assigned, arguments: &Arguments, saved: &[Grade]) -> Result<(), String> {
+fn select(assigned: &mut Assigned, arguments: &Arguments, saved: &[Grade]) -> Result<()> {
     if assigned.works.is_empty() && saved.is_empty() {
-        return Err(String::from("no submission given, and OUT has no grades: set DIRS"));
+        return Err("no submission given, and OUT has no grades: set DIRS".into());
     }
     let Some(student) = &arguments.student else { return refuse_nameless(&assigned.works, saved) };
     let rows = assigned.all_rows(saved);
     let name = &RowFinder::new(&rows).find(student)?.name;
     assigned.works.retain(|work| work.rows.iter().any(|row| row.name == *name));
     if assigned.works.is_empty() {
-        return Err(format!("DIRS has no upload of {name}"));
+        return Err(format!("DIRS has no upload of {name}").into());
     }
     refuse_nameless(&assigned.works, saved)
 }
@@ -258,7 +257,7 @@ fn shown(path: &Path) -> &Path {
 }
 
 /// Writes the tables of the class. Fails if a submission of this command has no points.
-fn finish(tables: &Tables, saved: &[Grade], graded: Vec<Graded>) -> Result<String, Problem> {
+fn finish(tables: &Tables, saved: &[Grade], graded: Vec<Graded>) -> Result<String> {
     let count = graded.len();
     notice_of_busy_machine(&graded).iter().for_each(print_notice);
     let ungraded_count = graded.iter().filter(|student| !student.is_done).count();
@@ -271,7 +270,7 @@ fn finish(tables: &Tables, saved: &[Grade], graded: Vec<Graded>) -> Result<Strin
     written.notices.iter().chain(&own_files::notice_of_copies(&copies)).for_each(print_notice);
     tables.baseline.end();
     if let Some(refusal) = written.refusal {
-        return Err(Problem::Usage(refusal));
+        return Err(Error::usage(refusal));
     }
     if let Some(gradebook) = &tables.gradebook {
         let file = tables.out.join(GRADEBOOK_FILE);

@@ -3,8 +3,8 @@
 //! cannot work, it may run as an unprivileged user. It never has secrets in its environment.
 
 use crate::toolchain;
+use course::{Error, Result, about};
 use handout::Vendor;
-use handout::files::about;
 use std::env;
 use std::ffi::OsStr;
 use std::os::unix::fs::MetadataExt;
@@ -34,14 +34,17 @@ pub enum Sandbox {
 }
 
 impl FromStr for Sandbox {
-    type Err = String;
+    type Err = Error;
 
-    fn from_str(word: &str) -> Result<Sandbox, String> {
+    fn from_str(word: &str) -> Result<Sandbox> {
         match (word, word.strip_prefix("user:")) {
             ("required", _) => Ok(Sandbox::Required),
             ("optional", _) => Ok(Sandbox::Optional),
             (_, Some(name)) => Ok(Sandbox::User(name.to_owned())),
-            _ => Err(format!("SANDBOX is {word:?}, but must be required, optional or user:NAME")),
+            _ => {
+                Err(format!("SANDBOX is {word:?}, but must be required, optional or user:NAME")
+                    .into())
+            }
         }
     }
 }
@@ -56,10 +59,10 @@ pub enum Confinement {
 
 impl Confinement {
     /// Tries what the staff ask for. No confined program may enter the folder of the grades.
-    pub(crate) fn find(sandbox: &Sandbox, grades: &Path) -> Result<Confinement, String> {
+    pub(crate) fn find(sandbox: &Sandbox, grades: &Path) -> Result<Confinement> {
         if let Sandbox::User(name) = sandbox {
             let found = Confinement::of_user(name, grades);
-            return found.map_err(|why| format!("students' code cannot run as {name}: {why}"));
+            return Ok(found.map_err(|why| format!("students' code cannot run as {name}: {why}"))?);
         }
         // A sandbox in which the compiler cannot start would fail every submission.
         let Err(why) = Confinement::Bubblewrap.start_compiler() else {
@@ -71,7 +74,8 @@ impl Confinement {
                 "students' code needs a sandbox, so none was compiled: {why}\nInstall bubblewrap \
                  (sudo apt install bubblewrap), and allow user namespaces. \
                  docs/grading.md#the-sandbox says how, and what to do on other machines."
-            ));
+            )
+            .into());
         }
         eprintln!(
             "NOTICE: submissions run without a sandbox: {why}. Only the checks at compile time \
@@ -80,10 +84,10 @@ impl Confinement {
         Ok(Confinement::None)
     }
 
-    fn of_user(name: &str, grades: &Path) -> Result<Confinement, String> {
-        let number = |option| {
+    fn of_user(name: &str, grades: &Path) -> Result<Confinement> {
+        let number = |option| -> Result<u32> {
             let said = answer(Command::new("id").args([option, "--", name]))?;
-            said.parse().map_err(|_| format!("id has answered {said:?}"))
+            Ok(said.parse().map_err(|_| format!("id has answered {said:?}"))?)
         };
         let found = Confinement::User { user: number("-u")?, group: number("-g")? };
         found.start_compiler().map_err(|why| {
@@ -96,36 +100,38 @@ impl Confinement {
                 return Err(format!(
                     "that user can enter {}: run chmod 700 on it",
                     folder.display()
-                ));
+                )
+                .into());
             }
         }
         Ok(found)
     }
 
-    fn start_compiler(self) -> Result<String, String> {
+    fn start_compiler(self) -> Result<String> {
         answer(Isolation::new(Vec::new(), self).command("rustc").arg("--version").current_dir("/"))
     }
 }
 
 /// The sandbox shows the system's folders, with the rights of whoever grades.
-fn refuse_if_visible(secret: &Path) -> Result<(), String> {
+fn refuse_if_visible(secret: &Path) -> Result<()> {
     let folder = secret.canonicalize().unwrap_or_else(|_| secret.to_owned());
     match SYSTEM_FOLDERS.iter().find(|system| folder.starts_with(system)) {
         None => Ok(()),
         Some(system) => Err(format!(
             "the sandbox shows {system} to students' code, so move {} out of it",
             folder.display()
-        )),
+        )
+        .into()),
     }
 }
 
-fn answer(command: &mut Command) -> Result<String, String> {
+fn answer(command: &mut Command) -> Result<String> {
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).trim().to_owned();
     match command.stdin(Stdio::null()).output() {
         Ok(output) if output.status.success() => Ok(text(&output.stdout)),
-        Ok(output) => Err(text(&output.stderr)),
+        Ok(output) => Err(text(&output.stderr).into()),
         Err(error) => {
-            Err(format!("{} cannot be started: {error}", command.get_program().display()))
+            Err(format!("{} cannot be started: {error}", command.get_program().display()).into())
         }
     }
 }
@@ -147,13 +153,13 @@ impl Isolation {
     }
 
     /// Lets the unprivileged user, if there is one, write to all that is now in the folders.
-    pub(crate) fn hand_over(&self) -> Result<(), String> {
+    pub(crate) fn hand_over(&self) -> Result<()> {
         let Confinement::User { user, group } = self.confinement else { return Ok(()) };
         self.writable_folders.iter().try_for_each(|folder| change_owner(folder, user, group))
     }
 
     /// Gives a folder back to the owner of its parent.
-    pub(crate) fn take_back(&self, folder: &Path) -> Result<(), String> {
+    pub(crate) fn take_back(&self, folder: &Path) -> Result<()> {
         let Confinement::User { .. } = self.confinement else { return Ok(()) };
         let parent = folder.join("..").metadata().map_err(about(folder))?;
         change_owner(folder, parent.uid(), parent.gid())
@@ -193,7 +199,7 @@ impl Isolation {
 }
 
 /// This follows no links.
-fn change_owner(folder: &Path, user: u32, group: u32) -> Result<(), String> {
+fn change_owner(folder: &Path, user: u32, group: u32) -> Result<()> {
     answer(Command::new("chown").args(["-RP", &format!("{user}:{group}")]).arg(folder)).map(drop)
 }
 
@@ -232,6 +238,6 @@ fn the_sandbox_shows_a_compiler_from_anywhere_but_not_the_folder_around_it() {
 
 #[test]
 fn the_grades_must_lie_outside_the_folders_that_the_sandbox_shows() {
-    assert!(refuse_if_visible("/usr/bin".as_ref()).unwrap_err().contains("shows /usr"));
+    assert!(refuse_if_visible("/usr/bin".as_ref()).unwrap_err().message.contains("shows /usr"));
     assert_eq!(refuse_if_visible(tempfile::tempdir().unwrap().path()), Ok(()));
 }

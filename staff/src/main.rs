@@ -3,29 +3,26 @@
 
 #![forbid(unsafe_code)]
 
-use course::{CargoArtifact, Course};
-use handout::problem::{KIT_FAULT, Problem, print_outcome};
+use course::{CargoArtifact, Course, Result};
 use staff::cli::{self, Command};
 use staff::{exercise, grade};
 use std::env;
 use std::ffi::OsString;
-use std::panic::catch_unwind;
 use std::process::{self, ExitCode, Stdio};
 
 fn main() -> ExitCode {
-    // If this program itself panics, the exit code reports a fault of the kit.
-    ExitCode::from(catch_unwind(|| print_outcome(run_command_line())).unwrap_or(KIT_FAULT))
+    course::run_command(run_command_line)
 }
 
 /// Returns what the command did.
-fn run_command_line() -> Result<String, Problem> {
+fn run_command_line() -> Result<String> {
     labos::usage::lift_default_limits();
     let words: Vec<OsString> = env::args_os().skip(1).collect();
     if words.first().is_some_and(|word| word == "make") {
         course::restart_if_outdated().map_err(|error| error.to_string())?;
     }
     let course = Course::try_load()?;
-    match cli::parse(&words, &|name| env::var_os(name)).map_err(Problem::Usage)? {
+    match cli::parse(&words, &|name| env::var_os(name))? {
         Command::Help => Ok(cli::HELP.to_owned()),
         Command::Handout(order) => handout::make(&course, &order),
         Command::Exercise(arguments) => exercise::exercise(&course, &arguments),

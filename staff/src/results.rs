@@ -1,6 +1,6 @@
 //! Reads the results that the runner writes as JSON (`--json`): the fields that the checks need.
 
-use course::{CauseId, Mode, Run, RunVerdict};
+use course::{CauseId, Mode, Result, Run, RunVerdict};
 use serde::Deserialize;
 
 #[derive(Debug, Default, Clone, Deserialize)]
@@ -50,9 +50,9 @@ impl Results {
         Results { tests: tests.collect(), ..Results::default() }
     }
 
-    pub fn read(json: &[u8]) -> Result<Results, String> {
-        serde_json::from_slice(json)
-            .map_err(|error| format!("cannot read the runner's JSON results: {error}"))
+    pub fn read(json: &[u8]) -> Result<Results> {
+        Ok(serde_json::from_slice(json)
+            .map_err(|error| format!("cannot read the runner's JSON results: {error}"))?)
     }
 
     /// Whether the runner blames the kit or the machine. It may have left out runs for that reason.

@@ -11,11 +11,10 @@ use crate::folder_lock::FolderLock;
 use crate::isolation::{Confinement, Isolation};
 use crate::results::Results;
 use crate::toolchain;
-use course::{Make, OPTIMIZED_BUILD, Supervisor};
+use course::{Error, Make, OPTIMIZED_BUILD, Result, Supervisor, about};
 use handout::build;
 use handout::files::copy_with_times;
-use handout::files::{about, files_below, root};
-use handout::problem::Problem;
+use handout::files::{files_below, root};
 use handout::tree::{self, Tree};
 use labos::files::set_modified;
 use std::env;
@@ -53,7 +52,7 @@ pub fn target_directory() -> PathBuf {
 }
 
 impl WorkTree {
-    pub fn in_folder(folder: &Path) -> Result<WorkTree, String> {
+    pub fn in_folder(folder: &Path) -> Result<WorkTree> {
         let lock = FolderLock::acquire(folder)?;
         let [tree, build] = ["tree", "build"].map(|name| folder.join(name));
         for path in [&tree, &build] {
@@ -66,7 +65,7 @@ impl WorkTree {
 
     /// From now on, isolates programs in the tree from the machine. Fetches the dependencies first,
     /// because isolated builds have no network.
-    pub fn isolate(&mut self, confinement: Confinement) -> Result<(), String> {
+    pub fn isolate(&mut self, confinement: Confinement) -> Result<()> {
         // If something is missing after that, the first build reports it.
         let mut fetch = self.command(cargo());
         toolchain::pin(&mut fetch);
@@ -81,13 +80,13 @@ impl WorkTree {
     }
 
     /// Lets isolated programs write to what has been put into the tree and its build.
-    pub(crate) fn hand_over(&self) -> Result<(), String> {
+    pub(crate) fn hand_over(&self) -> Result<()> {
         self.isolation.as_ref().map_or(Ok(()), Isolation::hand_over)
     }
 
     /// Prepares a build without any submission, in which only the kit may be compiled until
     /// [`end_kit`](WorkTree::end_kit). It continues such a build if that was interrupted.
-    pub(crate) fn begin_kit(&self) -> Result<(), String> {
+    pub(crate) fn begin_kit(&self) -> Result<()> {
         if self.unfinished_mark.exists() {
             return Ok(());
         }
@@ -95,15 +94,12 @@ impl WorkTree {
         fs::write(&self.unfinished_mark, "").map_err(about(&self.unfinished_mark))
     }
 
-    pub fn end_kit(&self) -> Result<(), String> {
+    pub fn end_kit(&self) -> Result<()> {
         fs::remove_file(&self.unfinished_mark).map_err(about(&self.unfinished_mark))
     }
 
     /// Keeps the current build, without these packages, for [`reset_build`](WorkTree::reset_build).
-    pub(crate) fn keep_build<'p>(
-        &self,
-        without: impl Iterator<Item = &'p str>,
-    ) -> Result<(), String> {
+    pub(crate) fn keep_build<'p>(&self, without: impl Iterator<Item = &'p str>) -> Result<()> {
         let packages = without.flat_map(|name| ["--package", name]);
         let mut clean = self.command(cargo());
         self.succeed(clean.args(["clean", "--quiet"]).args(OPTIMIZED_BUILD).args(packages))?;
@@ -113,7 +109,7 @@ impl WorkTree {
     }
 
     /// Removes everything that was built. If a build was kept, starts again from a copy of it.
-    pub fn reset_build(&self) -> Result<(), String> {
+    pub fn reset_build(&self) -> Result<()> {
         remove(&self.build)?;
         if !self.kept_build.exists() {
             return fs::create_dir(&self.build).map_err(about(&self.build));
@@ -121,13 +117,13 @@ impl WorkTree {
         copy_with_times(&self.kept_build, &self.build).map_err(about(&self.build))
     }
 
-    pub(crate) fn remove_builds(&self) -> Result<(), String> {
+    pub(crate) fn remove_builds(&self) -> Result<()> {
         remove(&self.build).and_then(|()| remove(&self.kept_build))
     }
 
     /// From now on, starts from the build that `other` has kept. That build must be of the same
     /// `tree`, apart from the students' crates.
-    pub(crate) fn adopt_build(&mut self, other: &WorkTree, tree: &Tree) -> Result<(), String> {
+    pub(crate) fn adopt_build(&mut self, other: &WorkTree, tree: &Tree) -> Result<()> {
         remove(&self.kept_build)?;
         self.kept_build = other.kept_build.clone();
         remove(&self.tree)?;
@@ -143,7 +139,7 @@ impl WorkTree {
     }
 
     /// Copies the adopted build, so that other commands can use the tree that it came from.
-    pub(crate) fn copy_kept_build(&mut self) -> Result<(), String> {
+    pub(crate) fn copy_kept_build(&mut self) -> Result<()> {
         let own = self.tree.with_file_name(KEPT_BUILD);
         copy_with_times(&self.kept_build, &own).map_err(about(&own))?;
         self.kept_build = own;
@@ -152,13 +148,13 @@ impl WorkTree {
 
     /// Replaces the files in the directory with those of `tree`, and formats them. Files that are
     /// equal are not touched, so that Cargo does not build them again.
-    pub fn make(&self, tree: &Tree) -> Result<(), String> {
+    pub fn make(&self, tree: &Tree) -> Result<()> {
         self.replace(tree)?;
         build::finish(&self.tree)
     }
 
     /// Replaces the files in the directory with those of `tree`, without formatting them.
-    pub fn replace(&self, tree: &Tree) -> Result<(), String> {
+    pub fn replace(&self, tree: &Tree) -> Result<()> {
         for stale in self.files()?.into_iter().filter(|path| !tree.contains_key(path)) {
             let file = self.tree.join(stale);
             fs::remove_file(&file).map_err(about(&file))?;
@@ -174,61 +170,61 @@ impl WorkTree {
         build::write(&self.tree, &changed)
     }
 
-    pub fn read(&self) -> Result<Tree, String> {
+    pub fn read(&self) -> Result<Tree> {
         tree::read(&self.tree, self.files()?)
     }
 
     /// Copies a folder, such as that of a failed run, to a place where later trees leave it alone.
-    pub fn copy_out(&self, folder: &Path, to: &Path) -> Result<(), String> {
+    pub fn copy_out(&self, folder: &Path, to: &Path) -> Result<()> {
         let parent = to.parent().expect("the copy is in a folder");
         fs::create_dir_all(parent).map_err(about(parent))?;
         copy_with_times(&self.tree.join(folder), to).map_err(about(to))
     }
 
-    fn files(&self) -> Result<Vec<PathBuf>, String> {
+    fn files(&self) -> Result<Vec<PathBuf>> {
         // Links are not followed, because they may lead out of the tree.
         let is_folder = |path: &Path| path.is_dir() && !path.is_symlink();
         files_below(&self.tree, is_folder, |_| false)
     }
 
     /// Checks that rustfmt would change nothing.
-    pub fn check_formatting(&self) -> Result<(), Problem> {
+    pub fn check_formatting(&self) -> Result<()> {
         let output = self.output(self.command(cargo()).args(["fmt", "--all", "--check"]))?;
-        if output.status.success() { Ok(()) } else { Err(Problem::Found(combined_output(&output))) }
+        if output.status.success() { Ok(()) } else { Err(Error::found(combined_output(&output))) }
     }
 
     /// Checks that code compiles without a warning. `what` has the options that select the code,
     /// such as `--workspace`.
-    pub fn check_no_warnings(&self, what: &[&str]) -> Result<(), Problem> {
+    pub fn check_no_warnings(&self, what: &[&str]) -> Result<()> {
         let mut cargo = self.command(cargo());
         cargo.args(["check", "--quiet", "--message-format=json"]).args(what);
         let output = self.output(&mut cargo)?;
         match first_warning(&output.stdout) {
-            Some(warning) => Err(Problem::Found(warning)),
+            Some(warning) => Err(Error::found(warning)),
             None if output.status.success() => Ok(()),
-            None => Err(Problem::Found(combined_output(&output))),
+            None => Err(Error::found(combined_output(&output))),
         }
     }
 
     /// Runs Cargo with a fixed seed. Returns whether it succeeded, and its output.
-    pub fn cargo(&self, arguments: &[&str]) -> Result<(bool, String), String> {
+    pub fn cargo(&self, arguments: &[&str]) -> Result<(bool, String)> {
         let output = self.output(self.command(cargo()).args(arguments).env("LAB_SEED", "0"))?;
         Ok((output.status.success(), combined_output(&output)))
     }
 
     /// Runs make. Returns whether it succeeded, and its output.
-    pub fn run_make(&self, arguments: &[&str]) -> Result<(bool, String), String> {
+    pub fn run_make(&self, arguments: &[&str]) -> Result<(bool, String)> {
         let output = self.output(self.command("make").args(arguments))?;
         Ok((output.status.success(), combined_output(&output)))
     }
 
     /// Runs make, and keeps its standard output apart from its errors.
-    pub fn make_output(&self, arguments: &[&str]) -> Result<Output, String> {
+    pub fn make_output(&self, arguments: &[&str]) -> Result<Output> {
         self.output(self.command("make").args(arguments))
     }
 
     /// Compiles the runner that make starts.
-    pub(crate) fn build_runner(&self) -> Result<(), String> {
+    pub(crate) fn build_runner(&self) -> Result<()> {
         self.succeed(self.command("make").arg("list"))
     }
 
@@ -239,7 +235,7 @@ impl WorkTree {
         arguments: &[&str],
         tests: &[String],
         variables: &[(&str, OsString)],
-    ) -> Result<(Results, String), String> {
+    ) -> Result<(Results, String)> {
         let (results, output) = self.make_tests_output(arguments, tests, variables)?;
         Ok((results, combined_output(&output)))
     }
@@ -250,7 +246,7 @@ impl WorkTree {
         arguments: &[&str],
         tests: &[String],
         variables: &[(&str, OsString)],
-    ) -> Result<(Results, Output), String> {
+    ) -> Result<(Results, Output)> {
         let json = self.results_file();
         // The results of an earlier run must not count.
         let _ = fs::remove_file(&json);
@@ -260,7 +256,9 @@ impl WorkTree {
         let output = self.output(&mut make)?;
         match fs::read(&json) {
             Ok(json) => Ok((Results::read(&json)?, output)),
-            Err(_) => Err(format!("make ended without results:\n{}", combined_output(&output))),
+            Err(_) => {
+                Err(format!("make ended without results:\n{}", combined_output(&output)).into())
+            }
         }
     }
 
@@ -286,7 +284,7 @@ impl WorkTree {
     }
 
     /// Runs a program. An isolated one ends with this program, even if this program is killed.
-    fn output(&self, command: &mut Command) -> Result<Output, String> {
+    fn output(&self, command: &mut Command) -> Result<Output> {
         if self.isolation.is_none() {
             return build::output(command);
         }
@@ -294,15 +292,16 @@ impl WorkTree {
         match Supervisor::with_watchdog().output(command) {
             Ok(output) => Ok(output.expect(NEVER_STOPPED)),
             Err(error) => {
-                Err(format!("{} cannot be started: {error}", command.get_program().display()))
+                Err(format!("{} cannot be started: {error}", command.get_program().display())
+                    .into())
             }
         }
     }
 
     /// Runs a program. If it fails, its output is the error.
-    fn succeed(&self, command: &mut Command) -> Result<(), String> {
+    fn succeed(&self, command: &mut Command) -> Result<()> {
         let output = self.output(command)?;
-        if output.status.success() { Ok(()) } else { Err(combined_output(&output)) }
+        if output.status.success() { Ok(()) } else { Err(combined_output(&output).into()) }
     }
 }
 
@@ -326,7 +325,7 @@ fn remove_empty_folders(folder: &Path) -> io::Result<()> {
 }
 
 /// Removes a folder, if it exists.
-pub fn remove(folder: &Path) -> Result<(), String> {
+pub fn remove(folder: &Path) -> Result<()> {
     match fs::remove_dir_all(folder) {
         Err(error) if error.kind() != ErrorKind::NotFound => Err(about(folder)(error)),
         _ => Ok(()),
@@ -334,7 +333,7 @@ pub fn remove(folder: &Path) -> Result<(), String> {
 }
 
 /// Sets the permissions of a file or a folder.
-pub fn set_mode(path: &Path, mode: u32) -> Result<(), String> {
+pub fn set_mode(path: &Path, mode: u32) -> Result<()> {
     fs::set_permissions(path, Permissions::from_mode(mode)).map_err(about(path))
 }
 

@@ -9,6 +9,7 @@
 mod etcd;
 
 use crate::table::{nanoseconds, row};
+use course::Result;
 use linear::Limits;
 use linear::format::{self, FailedCas};
 use linear::kv::{Action, History, Operation};
@@ -42,7 +43,9 @@ pub fn measure() {
                 &format!("check {} operations, keys: {keys}{stale}", clients * each),
                 "ms",
                 ours,
-                &mut [("Porcupine", &mut || porcupine.as_ref()?.check(&history))],
+                &mut [("Porcupine", &mut || {
+                    porcupine.as_ref().map_err(Clone::clone)?.check(&history)
+                })],
             );
         }
     }
@@ -54,7 +57,7 @@ struct Porcupine(TempDir);
 
 impl Porcupine {
     /// Builds it outside the tree, because Go adds what it has downloaded to the program's files.
-    fn build() -> Result<Porcupine, String> {
+    fn build() -> Result<Porcupine> {
         let folder = tempfile::tempdir().map_err(|error| error.to_string())?;
         let program = include_str!("porcupine/main.go");
         fs::write(folder.path().join("main.go"), program).map_err(|error| error.to_string())?;
@@ -68,7 +71,7 @@ impl Porcupine {
     }
 
     /// Returns the milliseconds that one check takes.
-    fn check(&self, history: &History) -> Result<f64, String> {
+    fn check(&self, history: &History) -> Result<f64> {
         let file = self.0.path().join("history");
         let mut lines = String::new();
         history.for_each(|Operation { key, action, call, returned, .. }| {
@@ -84,15 +87,15 @@ impl Porcupine {
         fs::write(&file, lines).map_err(|error| error.to_string())?;
         let output = run(Command::new(self.0.path().join("check")).arg(file))?;
         let text = String::from_utf8_lossy(&output.stdout);
-        text.trim().parse().map_err(|_| text.trim().to_owned())
+        Ok(text.trim().parse().map_err(|_| text.trim().to_owned())?)
     }
 }
 
-fn run(command: &mut Command) -> Result<Output, String> {
+fn run(command: &mut Command) -> Result<Output> {
     let output = command.output().map_err(|_| "Go is not installed")?;
     let error = String::from_utf8_lossy(&output.stderr);
     let last = error.lines().last().unwrap_or("failed").to_owned();
-    if output.status.success() { Ok(output) } else { Err(last) }
+    if output.status.success() { Ok(output) } else { Err(last.into()) }
 }
 /// A pseudorandom number generator. The same seed always gives the same numbers.
 struct Dice(u64);

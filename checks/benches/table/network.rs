@@ -2,6 +2,7 @@
 
 use crate::table::{nanoseconds, row};
 use bytes::Bytes;
+use course::Result;
 use labrpc::{ClientEnd, Network, Rpc, Server, tcp};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::env;
@@ -99,7 +100,7 @@ fn microseconds_after_pause(end: &ClientEnd) -> f64 {
 }
 
 /// Runs the benchmark of the course's `labrpc`: one caller, 100,000 calls with a number.
-fn of_the_course() -> Result<f64, String> {
+fn of_the_course() -> Result<f64> {
     let course = PathBuf::from(env::var_os("COURSE").ok_or("COURSE=folder is not set")?);
     let folder = [course.join("src"), course].into_iter().find(|it| it.join("labrpc").is_dir());
     let folder = folder.ok_or("COURSE has no folder src/labrpc")?;

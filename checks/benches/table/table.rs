@@ -1,5 +1,6 @@
 //! The table: what is measured, the kit's figure, and those of the others.
 
+use course::Result;
 use std::time::{Duration, Instant};
 
 /// How often each tool in a row is measured, unless that takes longer than `LONGEST`.
@@ -8,7 +9,7 @@ const LONGEST: Duration = Duration::from_secs(10);
 
 /// Another tool that does the same work: its name, and what returns its figure, or the reason
 /// why there is none.
-pub type Other<'a> = (&'a str, &'a mut dyn FnMut() -> Result<f64, String>);
+pub type Other<'a> = (&'a str, &'a mut dyn FnMut() -> Result<f64>);
 
 pub fn head() {
     println!("{:<52} {:>16}   others", "", "raftlab");

@@ -4,12 +4,11 @@
 use super::CheckRun;
 use super::learner_tree::{LearnerTree, parts_of};
 use super::programs::{require_component, run};
-use crate::problem::Problem;
-use course::Part;
+use course::{Part, Result};
 use handout::editions;
 use std::collections::BTreeSet;
 
-pub fn lint_and_test(_: &CheckRun) -> Result<(), Problem> {
+pub fn lint_and_test(_: &CheckRun) -> Result<()> {
     require_component("clippy", "clippy")?;
     for edition in editions::all()? {
         let mut tree = LearnerTree::new(edition, "")?;

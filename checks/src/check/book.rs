@@ -2,8 +2,8 @@
 
 use super::CheckRun;
 use super::programs::{lab, run};
-use crate::problem::Problem;
 use checks::tree::{Source, normalize, root, sources_in};
+use course::{Error, Result};
 use handout::editions;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -11,13 +11,13 @@ use std::path::{Path, PathBuf};
 /// The anchors of each page, by its full path.
 type Anchors<'p> = BTreeMap<PathBuf, BTreeSet<&'p str>>;
 
-pub fn build_and_follow_links(_: &CheckRun) -> Result<(), Problem> {
+pub fn build_and_follow_links(_: &CheckRun) -> Result<()> {
     let mut findings = Vec::new();
     for edition in editions::all()?.iter() {
         run(lab(&["book"]).env("EDITION", edition.name()))?;
         let book = edition.results_in("target".as_ref()).join("book");
         if !root().join(&book).join("start-here.html").exists() {
-            return Err(Problem::Found(format!("{} lacks the guide's pages", book.display())));
+            return Err(Error::found(format!("{} lacks the guide's pages", book.display())));
         }
         let dead = dead_links(&root().join(&book));
         findings.extend(dead.iter().map(|finding| format!("{}/{finding}", book.display())));
@@ -26,7 +26,7 @@ pub fn build_and_follow_links(_: &CheckRun) -> Result<(), Problem> {
         return Ok(());
     }
     println!("{}", findings.join("\n"));
-    Err(Problem::Found(String::from("the book has dead links (see above)")))
+    Err(Error::found("the book has dead links (see above)"))
 }
 
 fn dead_links(book: &Path) -> Vec<String> {

@@ -9,9 +9,8 @@ pub use third::check_third_edition;
 use super::CheckRun;
 use super::grading::{OPTIMIZING_RULE, require_text};
 use super::programs::{empty_folder, expect, run};
-use crate::problem::Problem;
 use checks::tree::{files_below, read_text, write_file};
-use course::{Course, Make, root};
+use course::{Course, Make, Result, root};
 use handout::{build, tree};
 use std::path::Path;
 use std::process::Command;
@@ -40,14 +39,14 @@ const CASES: [(&str, &[&str]); 8] = [
     ("more-seeds", &["sim", "TEST=2 4 5", "SEEDS=100..200"]),
 ];
 
-pub fn check_reference(check: &CheckRun) -> Result<(), Problem> {
+pub fn check_reference(check: &CheckRun) -> Result<()> {
     stored::compare_with_release(check)?;
     run(&mut make(&["mr", "RUN=-run Wc", "SEEDS=1", "OPTIMIZED=1"]))?;
     SEED_BATCHES.iter().try_for_each(|words| run(make(&["sim", "OPTIMIZED=1"]).args(*words)))
 }
 
 /// The handout has solved parts of its own, and a shared part comes next.
-pub fn check_handout(_: &CheckRun) -> Result<(), Problem> {
+pub fn check_handout(_: &CheckRun) -> Result<()> {
     run(&mut make(&["zoo-check"]))?;
     run(&mut make(&["check-course", "THROUGH=2B", "SEEDS=1"]))?;
     stored::compare_cargo_tests()
@@ -55,7 +54,7 @@ pub fn check_handout(_: &CheckRun) -> Result<(), Problem> {
 
 /// Grades a part of its own and two shared ones. One student lacks Raft, the other MapReduce.
 /// The case of the sweep grades them in the optimized build.
-pub fn check_grading(check: &CheckRun) -> Result<(), Problem> {
+pub fn check_grading(check: &CheckRun) -> Result<()> {
     let folder = empty_folder("tmp/check-grading")?;
     for (student, name) in [("kim", "mr"), ("kim", "kvsrv1"), ("lee", "kvsrv1"), ("lee", "raft")] {
         let sources = root().join(name).join("src");
@@ -79,11 +78,11 @@ pub fn check_grading(check: &CheckRun) -> Result<(), Problem> {
     expect(grade.arg("EDITION=2023"), false, "has a grade of the edition 2026").map(drop)
 }
 
-pub fn all_cases(_: &Course) -> Result<Vec<String>, Problem> {
+pub fn all_cases(_: &Course) -> Result<Vec<String>> {
     Ok(CASES.iter().map(|(case, _)| case.to_string()).collect())
 }
 
-pub fn check_case(check: &CheckRun) -> Result<(), Problem> {
+pub fn check_case(check: &CheckRun) -> Result<()> {
     let (_, words) = CASES.iter().find(|(case, _)| *case == check.case).expect("a known case");
     run(&mut make(words))
 }

@@ -10,9 +10,8 @@ mod solutions;
 use super::CheckRun;
 use super::learner_tree::LearnerTree;
 use super::programs::empty_folder;
-use crate::problem::Problem;
 use checks::tree::write_file;
-use course::{Course, Edition, Part, root};
+use course::{Course, Edition, Error, Part, Result, root};
 use handout::solutions::Sources;
 use handout::{build, editions};
 use lesson::{Experiment, Lesson};
@@ -20,13 +19,13 @@ use solutions::{ANSWERS, LEARNERS, after_each_part};
 use std::path::Path;
 
 /// Returns a case for each edition and each solution in `checks/learners`, such as `2023-first`.
-pub fn all_learners(_: &Course) -> Result<Vec<String>, Problem> {
+pub fn all_learners(_: &Course) -> Result<Vec<String>> {
     let cases = |edition: &Edition| LEARNERS.map(|name| format!("{}-{name}", edition.name()));
     Ok(editions::all()?.iter().flat_map(cases).collect())
 }
 
 /// Without a case, runs the experiments of all editions on the answers.
-pub fn run_experiments(check: &CheckRun) -> Result<(), Problem> {
+pub fn run_experiments(check: &CheckRun) -> Result<()> {
     let (only, solution) = check.case.rsplit_once('-').unwrap_or(("", ANSWERS));
     let mut editions = Edition::all(root())?;
     editions.retain(|edition| only.is_empty() || edition.name() == only);
@@ -57,11 +56,11 @@ pub fn run_experiments(check: &CheckRun) -> Result<(), Problem> {
             }
         }
     }
-    Problem::of(&problems)
+    Error::of(&problems)
 }
 
 /// Checks without a compiler that each page agrees with its file, and that all edits apply.
-pub fn check_edits(_: &CheckRun) -> Result<(), Problem> {
+pub fn check_edits(_: &CheckRun) -> Result<()> {
     let folder = empty_folder("tmp/experiments")?;
     println!("the sources that the edits apply to are in {}", folder.display());
     let mut problems = Vec::new();
@@ -78,7 +77,7 @@ pub fn check_edits(_: &CheckRun) -> Result<(), Problem> {
             problems.extend(applied.err().map(|problem| format!("{}: {problem}", stage.name)));
         }
     }
-    Problem::of(&problems)
+    Error::of(&problems)
 }
 
 fn run_example(
@@ -86,7 +85,7 @@ fn run_example(
     part: &Part,
     sources: &Sources,
     lesson: &Lesson,
-) -> Result<(), String> {
+) -> Result<()> {
     let name = part.student_crate();
     tree.sources = sources.clone();
     let steps = tree.sources.entry(Path::new(name).join("src/steps.rs")).or_default();
@@ -97,10 +96,10 @@ fn run_example(
     if has_passed && said.contains("1 passed") {
         return Ok(());
     }
-    Err(format!("the page's example fails:\n{said}"))
+    Err(format!("the page's example fails:\n{said}").into())
 }
 
-fn run_intact(tree: &LearnerTree, experiment: &Experiment) -> Result<(), String> {
+fn run_intact(tree: &LearnerTree, experiment: &Experiment) -> Result<()> {
     let (has_succeeded, screen) = run_command(tree, experiment)?;
     // `make picture` also succeeds if it draws a failure.
     let is_picture = experiment.command.starts_with("make picture");
@@ -110,17 +109,18 @@ fn run_intact(tree: &LearnerTree, experiment: &Experiment) -> Result<(), String>
     {
         return Ok(());
     }
-    Err(format!("intact code does not pass `{}`", experiment.command))
+    Err(format!("intact code does not pass `{}`", experiment.command).into())
 }
 
-fn run_broken(tree: &LearnerTree, experiment: &Experiment) -> Result<(), String> {
+fn run_broken(tree: &LearnerTree, experiment: &Experiment) -> Result<()> {
     let (_, screen) = run_command(tree, experiment)?;
     // The given invariants may panic before the harm.
     let has_failed = has_verdict(&screen, "FAIL") || has_verdict(&screen, "PANIC");
     if has_failed && experiment.is_harm_on(&screen) {
         return Ok(());
     }
-    Err(format!("without the rule, `{}` does not show {:?}", experiment.command, experiment.harm))
+    Err(format!("without the rule, `{}` does not show {:?}", experiment.command, experiment.harm)
+        .into())
 }
 
 fn has_verdict(screen: &str, verdict: &str) -> bool {
@@ -128,7 +128,7 @@ fn has_verdict(screen: &str, verdict: &str) -> bool {
 }
 
 /// Returns whether the page's command has succeeded, and all that it has printed.
-fn run_command(tree: &LearnerTree, experiment: &Experiment) -> Result<(bool, String), String> {
+fn run_command(tree: &LearnerTree, experiment: &Experiment) -> Result<(bool, String)> {
     tree.save()?;
     let mut make = tree.work_tree.command("make");
     make.args(experiment.command.split(' ').skip(1)).env("LC_ALL", "C").env("NO_COLOR", "1");

@@ -5,10 +5,9 @@ use super::grading::require_text;
 use super::programs::expect;
 use super::{CheckRun, trees};
 use crate::places;
-use crate::problem::Problem;
 use Row::{Edit, Fails, FileHas, Passes};
 use checks::tree::read_text;
-use course::{Edition, root};
+use course::{Edition, Result, root};
 use staff::work_tree::{WorkTree, remove};
 
 enum Row {
@@ -66,7 +65,7 @@ const PATH: &[Row] = &[
     Passes("sim-2A SEEDS=1", &["scenarios-2A"]),
 ];
 
-pub fn follow_in_clone(check: &CheckRun) -> Result<(), Problem> {
+pub fn follow_in_clone(check: &CheckRun) -> Result<()> {
     let work_tree = places::for_clone()?;
     for edition in &Edition::all(root())? {
         work_tree.replace(&trees::files_of(root())?)?;
@@ -75,7 +74,7 @@ pub fn follow_in_clone(check: &CheckRun) -> Result<(), Problem> {
     Ok(())
 }
 
-pub fn follow_in_learners_tree(check: &CheckRun) -> Result<(), Problem> {
+pub fn follow_in_learners_tree(check: &CheckRun) -> Result<()> {
     let work_tree = places::for_handout()?;
     for edition in &Edition::all(root())? {
         let through = edition.names.translate("2A");
@@ -91,7 +90,7 @@ fn follow(
     work_tree: &WorkTree,
     edition: &Edition,
     has_own_folders: bool,
-) -> Result<(), Problem> {
+) -> Result<()> {
     let mut runs = work_tree.build.join("lab");
     let mut scenarios = String::from("scenarios");
     if has_own_folders {

@@ -2,9 +2,8 @@
 //! screens. Tidy makes sure that the Chinese page has the same screens.
 
 use super::learner_tree::{LearnerTree, edition_named};
-use crate::problem::Problem;
 use checks::tree::read_text;
-use course::root;
+use course::{Error, Result, root};
 use handout::paste::with_items;
 use std::path::Path;
 
@@ -27,10 +26,10 @@ const RANDOM_TIMEOUT: &str =
     "rand::random_range(SHORTEST_ELECTION_TIMEOUT..LONGEST_ELECTION_TIMEOUT)";
 const FIXED_TIMEOUT: &str = "(SHORTEST_ELECTION_TIMEOUT + LONGEST_ELECTION_TIMEOUT) / 2";
 
-pub fn compare_screens() -> Result<(), Problem> {
+pub fn compare_screens() -> Result<()> {
     let page = read_text(&root().join(PAGE))?;
     let [at_start, passing, failing] = screens_of(&page)[..] else {
-        return Err(Problem::Found(format!("{PAGE} should have three screens")));
+        return Err(Error::found(format!("{PAGE} should have three screens")));
     };
     let mut tree = LearnerTree::new(edition_named(EDITION)?, "")?;
     require_screen(&tree, at_start)?;
@@ -46,7 +45,7 @@ fn screens_of(page: &str) -> Vec<&str> {
     blocks.filter_map(|block| block.split("```").next()).collect()
 }
 
-fn set_deadline(tree: &mut LearnerTree, timeout: &str) -> Result<(), String> {
+fn set_deadline(tree: &mut LearnerTree, timeout: &str) -> Result<()> {
     let code = format!(
         "impl State {{
     pub(crate) fn reset_election_timer(&mut self, now: Instant) {{
@@ -62,13 +61,13 @@ fn set_deadline(tree: &mut LearnerTree, timeout: &str) -> Result<(), String> {
     Ok(())
 }
 
-fn require_screen(tree: &LearnerTree, excerpt: &str) -> Result<(), Problem> {
+fn require_screen(tree: &LearnerTree, excerpt: &str) -> Result<()> {
     tree.forget_progress()?;
     let (_, screen) = tree.lab(&["watch", "--once"])?;
     if shows(&screen, excerpt) {
         return Ok(());
     }
-    Err(Problem::Found(format!("{PAGE} shows\n{excerpt}but the watch shows\n{screen}")))
+    Err(Error::found(format!("{PAGE} shows\n{excerpt}but the watch shows\n{screen}")))
 }
 
 /// Whether the screen has the pieces of the excerpt, in their order.

@@ -4,10 +4,9 @@
 use super::CheckRun;
 use super::grading::{GradingFolder, MAJORITY_CONDITION, require_text, run_and_echo};
 use super::programs::output;
-use crate::problem::Problem;
 use checks::tools::answer;
-use checks::tree::{about, read_text, write_file, write_script};
-use course::{CauseId, root};
+use checks::tree::{read_text, write_file, write_script};
+use course::{CauseId, Error, Result, about, root};
 use serde_json::Value;
 use staff::isolation::cargo_home;
 use staff::work_tree::{remove, set_mode};
@@ -38,7 +37,7 @@ exec "$(dirname "$0")/real-rustc" "$@"
 
 const COPY_CLONE: &str = r#"git ls-files -z | tar -c --null -T - | tar -x -C "$0""#;
 
-pub fn check(check: &CheckRun) -> Result<(), Problem> {
+pub fn check(check: &CheckRun) -> Result<()> {
     if answer(Command::new("id").arg("-u")).is_none_or(|user| user.trim() != "0") {
         check.leave_open("Gradescope's scripts", "run this step as root");
         return Ok(());
@@ -56,14 +55,12 @@ pub fn check(check: &CheckRun) -> Result<(), Problem> {
     image.write_submission("autograder/submission/my-raft", "granted < quorum(3)")?;
     let results = grade(&image)?;
     if !results["score"].as_f64().is_some_and(|score| (1.0..100.0).contains(&score)) {
-        return Err(Problem::Found(format!("the wrong solution needs some points:\n{results:#}")));
+        return Err(Error::found(format!("the wrong solution needs some points:\n{results:#}")));
     }
     require_text("results.json", &results.to_string(), CauseId::ElectedByMajority.claim())?;
     let witnessed = image.read("witnessed")?;
     if witnessed.is_empty() || witnessed.lines().any(|line| line != "nobody") {
-        return Err(Problem::Found(format!(
-            "`nobody` must compile, and see nothing:\n{witnessed}"
-        )));
+        return Err(Error::found(format!("`nobody` must compile, and see nothing:\n{witnessed}")));
     }
     let grade_file: Value =
         serde_json::from_str(&image.read("autograder/grades/submission/grade.json")?)
@@ -82,12 +79,12 @@ pub fn check(check: &CheckRun) -> Result<(), Problem> {
     let said = output(&mut script(&image, "run_autograder")?)?.stderr;
     require_text("the refusal", &String::from_utf8_lossy(&said), "that user can enter")?;
     if image.path.join("autograder/results/results.json").exists() {
-        return Err(Problem::Found(String::from("a fault of the setup has left a result")));
+        return Err(Error::found("a fault of the setup has left a result"));
     }
     Ok(remove(&image.path)?)
 }
 
-fn set_up(image: &GradingFolder) -> Result<(), Problem> {
+fn set_up(image: &GradingFolder) -> Result<()> {
     let top = image.path.display().to_string();
     let source = image.path.join("autograder/source");
     for name in ["setup.sh", "run_autograder"] {
@@ -107,13 +104,13 @@ fn set_up(image: &GradingFolder) -> Result<(), Problem> {
     require_text("the output of setup.sh", &said, "reference  100 of 100")
 }
 
-fn grade(image: &GradingFolder) -> Result<Value, Problem> {
+fn grade(image: &GradingFolder) -> Result<Value> {
     run_and_echo(&mut script(image, "run_autograder")?)?;
     let file = "autograder/results/results.json";
     Ok(serde_json::from_str(&image.read(file)?).map_err(about(file.as_ref()))?)
 }
 
-fn script(image: &GradingFolder, name: &str) -> Result<Command, Problem> {
+fn script(image: &GradingFolder, name: &str) -> Result<Command> {
     let rust = answer(Command::new("rustc").args(["--print", "sysroot"])).unwrap_or_default();
     let mut script = Command::new(image.path.join("autograder/source").join(name));
     script.env_clear().current_dir(&image.path);

@@ -7,10 +7,9 @@
 use super::CheckRun;
 use super::compatibility::unpack_stored;
 use super::programs::{empty_folder, output};
-use crate::problem::Problem;
 use checks::tools::answer;
-use checks::tree::{about, read_text, write_file, write_script};
-use course::{Make, root};
+use checks::tree::{read_text, write_file, write_script};
+use course::{Error, Make, Result, about, root};
 use handout::{build, tree};
 use staff::parallel;
 use staff::work_tree::remove;
@@ -82,7 +81,7 @@ const WITHOUT_SANDBOX: Grading =
 const WITH_TWO_WORKERS: Grading =
     Grading { out: "with-two-workers", rules: "grade.toml", in_sandbox: true, jobs: 2 };
 
-pub fn grade_sample_class(check: &CheckRun) -> Result<(), Problem> {
+pub fn grade_sample_class(check: &CheckRun) -> Result<()> {
     let scratch = scratch_folder()?;
     if has_sandbox(check) {
         scratch.grade_class(&OPTIMIZED_IN_SANDBOX)?;
@@ -96,7 +95,7 @@ pub fn grade_sample_class(check: &CheckRun) -> Result<(), Problem> {
 }
 
 /// The second worker has a copied build, and each submission must still get its own points.
-pub fn grade_with_two_workers(check: &CheckRun) -> Result<(), Problem> {
+pub fn grade_with_two_workers(check: &CheckRun) -> Result<()> {
     let scratch = scratch_folder()?;
     scratch.grade_class(&Grading { in_sandbox: has_sandbox(check), ..WITH_TWO_WORKERS })?;
     scratch.check_appeal(WITH_TWO_WORKERS.out)?;
@@ -106,7 +105,7 @@ pub fn grade_with_two_workers(check: &CheckRun) -> Result<(), Problem> {
 }
 
 /// A run that failed in a release's grading fails again, on the sources that were stored with it.
-fn check_stored_appeal(commit: &str, student: &str, test: &str, seed: u64) -> Result<(), Problem> {
+fn check_stored_appeal(commit: &str, student: &str, test: &str, seed: u64) -> Result<()> {
     let stored = unpack_stored(commit, "workers")?;
     let mut make = make(&["appeal", &format!("STUDENT={student}"), &format!("TEST={test}")]);
     let said = run_and_echo(make.arg(format!("OUT={}", stored.join("term/grades").display())))?;
@@ -123,7 +122,7 @@ fn make(words: &[&str]) -> Command {
     make
 }
 
-fn scratch_folder() -> Result<GradingFolder, Problem> {
+fn scratch_folder() -> Result<GradingFolder> {
     // The mocks must be executable, and the system's temporary folder may forbid that.
     GradingFolder::new(empty_folder("tmp/check-grading")?)
 }
@@ -144,7 +143,7 @@ pub struct GradingFolder {
 }
 
 impl GradingFolder {
-    pub fn new(path: PathBuf) -> Result<GradingFolder, Problem> {
+    pub fn new(path: PathBuf) -> Result<GradingFolder> {
         write_file(&path.join("grade.toml"), GRADING_RULES)?;
         write_file(&path.join("optimized.toml"), [GRADING_RULES, OPTIMIZING_RULE].concat())?;
         write_script(&path.join("mocks/bwrap"), MOCK_SANDBOX)?;
@@ -162,7 +161,7 @@ impl GradingFolder {
 
     /// Writes the reference's Raft into a folder, with this text in place of
     /// [`MAJORITY_CONDITION`].
-    pub fn write_submission(&self, folder: &str, text: &str) -> Result<(), Problem> {
+    pub fn write_submission(&self, folder: &str, text: &str) -> Result<()> {
         let mut files = tree::files(root())?;
         files.retain(|path, _| path.starts_with("raft"));
         build::write(&self.path.join(folder), &files)?;
@@ -172,7 +171,7 @@ impl GradingFolder {
         Ok(write_file(&self.path.join(&file), election.replace(MAJORITY_CONDITION, text))?)
     }
 
-    fn grade_class(&self, grading: &Grading) -> Result<(), Problem> {
+    fn grade_class(&self, grading: &Grading) -> Result<()> {
         let Grading { out, rules, in_sandbox, jobs } = *grading;
         println!("make grade, {}", out.replace('-', " "));
         let mut make = self.grade([("DIRS", "class"), ("RULES", rules), ("OUT", out)]);
@@ -182,9 +181,7 @@ impl GradingFolder {
         }
         if run_and_echo(&mut make)?.contains(NO_SANDBOX_NOTICE) == in_sandbox {
             let verb = if in_sandbox { "prints" } else { "does not print" };
-            return Err(Problem::Found(format!(
-                "{out}: `make grade` {verb} {NO_SANDBOX_NOTICE:?}"
-            )));
+            return Err(Error::found(format!("{out}: `make grade` {verb} {NO_SANDBOX_NOTICE:?}")));
         }
         self.check_explanations(out)?;
         let file = format!("{out}/grades.csv");
@@ -202,7 +199,7 @@ impl GradingFolder {
     }
 
     /// Without a sandbox, the compiler reads the file, and puts it into its first line.
-    fn check_private_file(&self) -> Result<(), Problem> {
+    fn check_private_file(&self) -> Result<()> {
         let file = self.path.join("notes.txt");
         write_file(&file, "PRIVATE")?;
         let text = format!("const {{ panic!(\"{{}}\", include_str!({file:?})) }}");
@@ -213,11 +210,11 @@ impl GradingFolder {
         run_and_echo(&mut make)?;
         let grade = self.read("private/curious/grade.json")?;
         require_text("grade.json", &grade, "`include_str` in raft/src/election.rs")?;
-        Problem::of(&Vec::from_iter(grade.contains("PRIVATE").then_some(grade)))
+        Error::of(&Vec::from_iter(grade.contains("PRIVATE").then_some(grade)))
     }
 
     /// Jobs that run at once give the same files as one command, and an appeal works afterwards.
-    fn check_jobs(&self) -> Result<(), Problem> {
+    fn check_jobs(&self) -> Result<()> {
         let grade = || self.grade([("DIRS", "class"), ("RULES", "grade.toml"), ("OUT", "in-jobs")]);
         let jobs =
             parallel::map(["SHARD=1/2", "SHARD=2/2"], 2, |share| run_and_echo(grade().arg(share)));
@@ -231,7 +228,7 @@ impl GradingFolder {
     }
 
     /// Each bug passes the graded tests of 2B, but not the rest of the default policy.
-    fn check_default(&self, check: &CheckRun) -> Result<(), Problem> {
+    fn check_default(&self, check: &CheckRun) -> Result<()> {
         for (name, _) in HIDDEN_BUGS {
             self.write_submission(&format!("hidden/{name}"), MAJORITY_CONDITION)?;
         }
@@ -253,9 +250,7 @@ impl GradingFolder {
             let page = self.read(&format!("default/{name}/grade.md"))?;
             require_text("grade.md", &page, diagnosis)?;
             if page.contains("100 of 100") || page.contains(&FIRST_SEED[..8]) {
-                return Err(Problem::Found(format!(
-                    "full points, or a seed, in grade.md:\n{page}"
-                )));
+                return Err(Error::found(format!("full points, or a seed, in grade.md:\n{page}")));
             }
             let out = format!("OUT={}", self.path.join("default").display());
             let said = run_and_echo(&mut make(&["appeal", &format!("STUDENT={name}"), &out]))?;
@@ -265,7 +260,7 @@ impl GradingFolder {
     }
 
     /// An appeal needs only the grades. It shows the seed, and the same failure.
-    fn check_appeal(&self, out: &str) -> Result<(), Problem> {
+    fn check_appeal(&self, out: &str) -> Result<()> {
         let mut make = make(&["appeal", "STUDENT=wrong"]);
         let said = run_and_echo(make.arg(format!("OUT={}", self.path.join(out).display())))?;
         let expected = [
@@ -277,7 +272,7 @@ impl GradingFolder {
     }
 
     /// A grade has the compiler's message or the wrong step, and nothing of this machine.
-    fn check_explanations(&self, out: &str) -> Result<(), Problem> {
+    fn check_explanations(&self, out: &str) -> Result<()> {
         for (name, expected) in
             [("broken", "granted < \"half\""), ("wrong", "guess, in `lead_if_elected`")]
         {
@@ -286,37 +281,37 @@ impl GradingFolder {
             require_text(&file, &page, expected)?;
             let secrets = [&root().display().to_string(), "seed 700", "SEED="];
             if let Some(secret) = secrets.iter().find(|secret| page.contains(**secret)) {
-                return Err(Problem::Found(format!("{file} reveals {secret:?}:\n{page}")));
+                return Err(Error::found(format!("{file} reveals {secret:?}:\n{page}")));
             }
         }
         Ok(())
     }
 
     /// Puts the mocks first on the path of a command.
-    pub fn put_mocks_on_path(&self, command: &mut Command) -> Result<(), String> {
+    pub fn put_mocks_on_path(&self, command: &mut Command) -> Result<()> {
         let (mocks, path) = (self.path.join("mocks"), env::var_os("PATH").unwrap_or_default());
         let folders = iter::once(mocks.clone()).chain(env::split_paths(&path));
         command.env("PATH", env::join_paths(folders).map_err(about(&mocks))?);
         Ok(())
     }
 
-    pub fn read(&self, name: &str) -> Result<String, String> {
+    pub fn read(&self, name: &str) -> Result<String> {
         read_text(&self.path.join(name))
     }
 }
 
 /// Runs a program, which must succeed. Shows its output, and returns it.
-pub fn run_and_echo(command: &mut Command) -> Result<String, Problem> {
+pub fn run_and_echo(command: &mut Command) -> Result<String> {
     Make::clear(command);
     let output = output(command)?;
     let text = String::from_utf8_lossy(&[output.stderr, output.stdout].concat()).into_owned();
     text.lines().for_each(|line| println!("    {line}"));
     let program = Path::new(command.get_program()).display();
-    let failed = || Problem::Found(format!("{program} failed (see above)"));
+    let failed = || Error::found(format!("{program} failed (see above)"));
     output.status.success().then_some(text).ok_or_else(failed)
 }
 
-pub fn require_text(name: &str, text: &str, expected: &str) -> Result<(), Problem> {
-    let missing = || Problem::Found(format!("{name} does not contain {expected:?}:\n{text}"));
+pub fn require_text(name: &str, text: &str, expected: &str) -> Result<()> {
+    let missing = || Error::found(format!("{name} does not contain {expected:?}:\n{text}"));
     text.contains(expected).then_some(()).ok_or_else(missing)
 }

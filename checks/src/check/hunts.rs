@@ -2,8 +2,7 @@
 
 use super::CheckRun;
 use super::programs::{lab, run};
-use crate::problem::Problem;
-use course::Make;
+use course::{Make, Result};
 
 /// Labs, with the number of scenarios for each of their parts.
 const HUNTS: [(&str, u32); 4] = [("2", 500), ("3", 500), ("4", 100), ("5", 500)];
@@ -12,7 +11,7 @@ const HUNTS: [(&str, u32); 4] = [("2", 500), ("3", 500), ("4", 100), ("5", 500)]
 /// The others would spend much of their time in the slow build.
 const LAB_WITH_BOTH_BUILDS: &str = "5";
 
-pub fn hunt_on_reference(_: &CheckRun) -> Result<(), Problem> {
+pub fn hunt_on_reference(_: &CheckRun) -> Result<()> {
     for (name, scenarios) in HUNTS {
         let mut command = lab(&["hunt", name, &format!("--runs={scenarios}")]);
         if name != LAB_WITH_BOTH_BUILDS {

@@ -7,9 +7,8 @@ use super::CheckRun;
 use super::grading::{GradingFolder, MAJORITY_CONDITION, require_text};
 use super::platforms::oldest_toolchain;
 use super::programs::{cargo_minor_version, empty_folder, expect, quoted, staff_program};
-use crate::problem::Problem;
-use checks::tree::{about, read_text, write_file, write_script};
-use course::{Make, root};
+use checks::tree::{read_text, write_file, write_script};
+use course::{Error, Make, Result, about, root};
 use staff::work_tree::{WorkTree, remove, target_directory};
 use std::fs;
 use std::ops::Range;
@@ -31,14 +30,14 @@ const CLASS: [(&str, &str, &str); 3] = [
     ("passes", MAJORITY_CONDITION, "passes,100,100,100,"),
 ];
 
-pub fn check_both_layouts(check: &CheckRun) -> Result<(), Problem> {
+pub fn check_both_layouts(check: &CheckRun) -> Result<()> {
     let staff = staff_program()?;
     let cargo = PathBuf::from(course::cargo().get_program());
     let own = Layout { staff, cargo, target: target_directory() };
     let has_deps = own.check()?;
     let Some(other) = own.other(check)? else { return Ok(()) };
     if other.check()? == has_deps {
-        return Err(String::from("both builds had the same layout").into());
+        return Err("both builds had the same layout".into());
     }
     Ok(())
 }
@@ -52,7 +51,7 @@ struct Layout {
 
 impl Layout {
     /// Returns the layout that this Cargo does not use by default.
-    fn other(&self, check: &CheckRun) -> Result<Option<Layout>, Problem> {
+    fn other(&self, check: &CheckRun) -> Result<Option<Layout>> {
         let what = "Cargo's other layout";
         let version = cargo_minor_version().unwrap_or_default();
         let start = if WITH_OPTION.contains(&version) {
@@ -74,7 +73,7 @@ impl Layout {
     }
 
     /// Returns whether the build had a folder `deps`.
-    fn check(&self) -> Result<bool, Problem> {
+    fn check(&self) -> Result<bool> {
         println!("with {}", self.cargo.display());
         self.grade()?;
         let work_tree = WorkTree::in_folder(&self.target.join("course/grade-0"))?;
@@ -84,7 +83,7 @@ impl Layout {
     }
 
     /// Grades without a sandbox, which would hide the script that starts the other Cargo.
-    fn grade(&self) -> Result<(), Problem> {
+    fn grade(&self) -> Result<()> {
         let scratch = GradingFolder::new(empty_folder("tmp/check-grading")?)?;
         let mut staff = Command::new(&self.staff);
         staff
@@ -102,13 +101,13 @@ impl Layout {
         Ok(remove(&scratch.path)?)
     }
 
-    fn act_as_student(&self, work_tree: &WorkTree) -> Result<(), Problem> {
+    fn act_as_student(&self, work_tree: &WorkTree) -> Result<()> {
         let make = |arguments: &[&str], must_pass: bool, words: &str| {
             let mut make = work_tree.command("make");
             expect(make.args(arguments).env("CARGO", &self.cargo), must_pass, words)
         };
         if make(&["test-2A", "SEEDS=1"], true, "3 of 3 tests passed")?.contains("First build") {
-            return Err(Problem::Found(String::from("a second build is announced as the first")));
+            return Err(Error::found("a second build is announced as the first"));
         }
 
         let election = work_tree.tree.join("raft/src/election.rs");
@@ -122,7 +121,7 @@ impl Layout {
 
         make(&["clean"], true, "lab/records")?;
         if work_tree.build.join("debug").exists() {
-            return Err(Problem::Found(String::from("make clean has left the build")));
+            return Err(Error::found("make clean has left the build"));
         }
         Ok(())
     }

@@ -4,12 +4,11 @@
 
 use super::learner_tree::{LearnerTree, Stop, edition_named, parts_of};
 use super::{CheckRun, first_session};
-use crate::problem::Problem;
-use course::{Course, Edition, Part, edition};
+use course::{Course, Edition, Error, Part, Result, edition};
 use handout::editions;
 
 /// Returns a case for each part of each edition, such as `2026-3A`.
-pub fn all_parts(_: &Course) -> Result<Vec<String>, Problem> {
+pub fn all_parts(_: &Course) -> Result<Vec<String>> {
     let mut cases = Vec::new();
     for edition in editions::all()? {
         cases.extend(parts_of(edition).map(|part| format!("{}-{}", edition.name(), part.name)));
@@ -18,22 +17,22 @@ pub fn all_parts(_: &Course) -> Result<Vec<String>, Problem> {
 }
 
 /// The gate's case: the first part, beginning as "Start here" does.
-pub fn follow_from_start(check: &CheckRun) -> Result<(), Problem> {
+pub fn follow_from_start(check: &CheckRun) -> Result<()> {
     first_session::compare_screens()?;
     follow(check)
 }
 
-pub fn follow(check: &CheckRun) -> Result<(), Problem> {
+pub fn follow(check: &CheckRun) -> Result<()> {
     let (edition, part) = part_of_case(check)?;
     let before = parts_before(edition, part).last();
     let mut tree = LearnerTree::new(edition, before.map_or("", |before| &before.name))?;
     if take_answers(&mut tree, part)?.is_empty() {
-        return Err(Problem::Found(format!("{} passes before any work", part.name)));
+        return Err(Error::found(format!("{} passes before any work", part.name)));
     }
     Ok(())
 }
 
-pub fn follow_and_finish(check: &CheckRun) -> Result<(), Problem> {
+pub fn follow_and_finish(check: &CheckRun) -> Result<()> {
     let (edition, part) = part_of_case(check)?;
     let mut tree = LearnerTree::new(edition, "")?;
     for earlier in parts_before(edition, part) {
@@ -47,7 +46,7 @@ pub fn follow_and_finish(check: &CheckRun) -> Result<(), Problem> {
     tree.solve(part)?;
     let (is_done, screen) = tree.lab(&["finish", &part.name])?;
     println!("{screen}");
-    if is_done { Ok(()) } else { Err(Problem::Found(format!("{} is not done", part.name))) }
+    if is_done { Ok(()) } else { Err(Error::found(format!("{} is not done", part.name))) }
 }
 
 /// Returns the parts that a learner has done on the way to this one.
@@ -56,7 +55,7 @@ fn parts_before<'e>(edition: &'e Edition, part: &Part) -> impl Iterator<Item = &
     earlier.filter(|other| !other.on_request)
 }
 
-fn part_of_case(check: &CheckRun) -> Result<(&'static Edition, &'static Part), String> {
+fn part_of_case(check: &CheckRun) -> Result<(&'static Edition, &'static Part)> {
     let first = (edition().name(), check.course.first_part().name.as_str());
     let (edition, name) = check.case.rsplit_once('-').unwrap_or(first);
     let edition = edition_named(edition)?;
@@ -65,7 +64,7 @@ fn part_of_case(check: &CheckRun) -> Result<(&'static Edition, &'static Part), S
 }
 
 /// Returns the steps at which the watch has stopped.
-fn take_answers(tree: &mut LearnerTree, part: &Part) -> Result<Vec<usize>, Problem> {
+fn take_answers(tree: &mut LearnerTree, part: &Part) -> Result<Vec<usize>> {
     let name = &part.name;
     let mut visited = Vec::new();
     tree.forget_progress()?;
@@ -75,17 +74,17 @@ fn take_answers(tree: &mut LearnerTree, part: &Part) -> Result<Vec<usize>, Probl
             Stop::Step(step) if visited.last().is_none_or(|last| *last < step) => step,
             stop => {
                 let problem = format!("after the answers {visited:?} of {name}: {stop:?}");
-                return Err(Problem::Found(problem));
+                return Err(Error::found(problem));
             }
         };
         let (_, shown) = tree.lab(&["solution", "--part", name])?;
         if !shown.starts_with(&format!("// ==== {name}, step {step}\n")) {
-            return Err(Problem::Found(format!("the answer is not to step {step}:\n{shown}")));
+            return Err(Error::found(format!("the answer is not to step {step}:\n{shown}")));
         }
         let (_, hint) = tree.lab(&["hint", "--part", name])?;
         let is_about_test = part.steps()[step - 1].tests.iter().any(|test| hint.contains(test));
         if !is_about_test && !hint.contains(&format!("{name}, step {step}")) {
-            return Err(Problem::Found(format!("the hint is not about step {step}:\n{hint}")));
+            return Err(Error::found(format!("the hint is not about step {step}:\n{hint}")));
         }
         println!("the answer to {name}, step {step} has {} lines", tree.take_answer(part, step)?);
         visited.push(step);

@@ -2,8 +2,7 @@
 
 use super::trees;
 use crate::places;
-use crate::problem::Problem;
-use course::{Edition, Part, Solutions};
+use course::{Edition, Part, Result, Solutions};
 use handout::paste::{delete_comments_of_step, paste_answer, with_items};
 use handout::solutions::Sources;
 use handout::tree::Tree;
@@ -33,9 +32,9 @@ pub enum Stop {
     Passes,
 }
 
-pub fn edition_named(name: &str) -> Result<&'static Edition, String> {
+pub fn edition_named(name: &str) -> Result<&'static Edition> {
     let edition = editions::all()?.iter().find(|edition| edition.name() == name);
-    edition.ok_or(format!("unknown edition {name}"))
+    edition.ok_or(format!("unknown edition {name}").into())
 }
 
 pub fn parts_of(edition: &Edition) -> impl Iterator<Item = &Part> {
@@ -44,7 +43,7 @@ pub fn parts_of(edition: &Edition) -> impl Iterator<Item = &Part> {
 
 impl LearnerTree {
     /// `through` is the last part that the reference fills in, or empty.
-    pub fn new(edition: &Edition, through: &str) -> Result<LearnerTree, Problem> {
+    pub fn new(edition: &Edition, through: &str) -> Result<LearnerTree> {
         let mut sources = Sources::new();
         let mut others = trees::learners_files(edition.name(), through)?;
         let is_source = |path: &Path| {
@@ -64,13 +63,13 @@ impl LearnerTree {
     }
 
     /// Pastes all answers of a part, without asking the runner.
-    pub fn solve(&mut self, part: &Part) -> Result<(), String> {
+    pub fn solve(&mut self, part: &Part) -> Result<()> {
         let mut answers = self.solutions.answers.iter().filter(|answer| answer.part == part.name);
         answers.try_for_each(|answer| paste_answer(&mut self.sources, part, answer))
     }
 
     /// Pastes what `make solution` prints, and returns the number of its lines.
-    pub fn take_answer(&mut self, part: &Part, step: usize) -> Result<usize, String> {
+    pub fn take_answer(&mut self, part: &Part, step: usize) -> Result<usize> {
         let (_, shown) =
             self.lab(&["solution", "--part", &part.name, &format!("--step={step}")])?;
         let sections = shown.split("// ---- ").skip(1);
@@ -82,12 +81,12 @@ impl LearnerTree {
         Ok(shown.lines().count())
     }
 
-    pub fn forget_progress(&self) -> Result<(), String> {
+    pub fn forget_progress(&self) -> Result<()> {
         remove(&self.work_tree.build.join("lab"))
     }
 
     /// Plays one round of the watch, and prints its screen.
-    pub fn watch(&self, part: &Part) -> Result<Stop, String> {
+    pub fn watch(&self, part: &Part) -> Result<Stop> {
         let (has_passed, screen) = self.lab(&["watch", "--once", "--part", &part.name])?;
         println!("{screen}");
         let says = |words: &[&str]| words.iter().any(|words| screen.contains(words));
@@ -107,7 +106,7 @@ impl LearnerTree {
     }
 
     /// Runs the runner. Returns whether it succeeded, and its standard output.
-    pub fn lab(&self, words: &[&str]) -> Result<(bool, String), String> {
+    pub fn lab(&self, words: &[&str]) -> Result<(bool, String)> {
         self.save()?;
         let mut cargo = self.work_tree.command(course::cargo().get_program());
         cargo.arg("lab").args(words).env("LAB_SEED", "0").env("LC_ALL", "C");
@@ -116,7 +115,7 @@ impl LearnerTree {
         Ok((output.status.success(), String::from_utf8_lossy(&output.stdout).into_owned()))
     }
 
-    pub fn save(&self) -> Result<(), String> {
+    pub fn save(&self) -> Result<()> {
         self.work_tree.replace(&self.files())
     }
 

@@ -7,9 +7,8 @@
 use super::learner_tree::{LearnerTree, Stop, parts_of};
 use super::programs::{empty_folder, run};
 use super::{CheckRun, own_threads, races};
-use crate::problem::Problem;
 use checks::tree::{files_below, read_text, root, write_file};
-use course::{Course, Edition, Part};
+use course::{Course, Edition, Error, Part, Result};
 use handout::editions;
 use handout::solutions::Sources;
 use handout::through::Through;
@@ -20,12 +19,12 @@ use std::process::Command;
 const FOLDER: &str = "checks/learners";
 
 /// Returns a case for each crate of each solution, such as `first-raft`.
-pub fn all_crates(_: &Course) -> Result<Vec<String>, Problem> {
+pub fn all_crates(_: &Course) -> Result<Vec<String>> {
     Ok(all_files()?.into_iter().map(|(learner, name)| format!("{learner}-{name}")).collect())
 }
 
 /// Returns the names of each solution and of its crates.
-fn all_files() -> Result<Vec<(String, String)>, String> {
+fn all_files() -> Result<Vec<(String, String)>> {
     let names = |file: PathBuf| {
         let learner = file.parent()?.to_str()?.to_owned();
         Some((learner, file.file_name()?.to_str()?.strip_suffix(".patch")?.to_owned()))
@@ -35,8 +34,8 @@ fn all_files() -> Result<Vec<(String, String)>, String> {
     Ok(files.into_iter().filter_map(names).collect())
 }
 
-pub fn try_answers(check: &CheckRun) -> Result<(), Problem> {
-    let usage = || Problem::Usage(format!("unknown case {}", check.case));
+pub fn try_answers(check: &CheckRun) -> Result<()> {
+    let usage = || Error::usage(format!("unknown case {}", check.case));
     let (learner, name) = check.case.rsplit_once('-').ok_or_else(usage)?;
     let has_crate = |edition: &&Edition| parts_of(edition).any(|part| part.student_crate() == name);
     let edition = editions::all()?.iter().find(has_crate).ok_or_else(usage)?;
@@ -55,11 +54,11 @@ pub fn try_answers(check: &CheckRun) -> Result<(), Problem> {
             tree.sources = after_step(&before, learner, part, step)?;
         }
     }
-    Problem::of(&misfits)
+    Error::of(&misfits)
 }
 
 /// Returns a line about the answer, if it does not fit.
-fn try_answer(tree: &mut LearnerTree, part: &Part, step: usize) -> Result<Option<String>, String> {
+fn try_answer(tree: &mut LearnerTree, part: &Part, step: usize) -> Result<Option<String>> {
     tree.forget_progress()?;
     let lines = tree.take_answer(part, step)?;
     let (fits, result) = match tree.watch(part)? {
@@ -74,11 +73,11 @@ fn try_answer(tree: &mut LearnerTree, part: &Part, step: usize) -> Result<Option
 }
 
 /// Checks that the diffs still apply to the skeleton, and the bugs of [`races`] to the result.
-pub fn check_patches(_: &CheckRun) -> Result<(), Problem> {
+pub fn check_patches(_: &CheckRun) -> Result<()> {
     editions::all()?.iter().try_for_each(check_patches_of)
 }
 
-fn check_patches_of(edition: &Edition) -> Result<(), Problem> {
+fn check_patches_of(edition: &Edition) -> Result<()> {
     let tree = LearnerTree::new(edition, "")?;
     let mut learners: Vec<String> = all_files()?.into_iter().map(|(learner, _)| learner).collect();
     learners.dedup();
@@ -97,10 +96,7 @@ fn check_patches_of(edition: &Edition) -> Result<(), Problem> {
 }
 
 /// The grader must find the answers in each crate, and nothing in a learner's own work.
-fn check_notices_of_copies(
-    mut tree: LearnerTree,
-    own: &[(String, Sources)],
-) -> Result<(), Problem> {
+fn check_notices_of_copies(mut tree: LearnerTree, own: &[(String, Sources)]) -> Result<()> {
     let edition = course::edition();
     let mut public = PublicCode::collect(&edition.course, &Through::nothing(&edition.course))?;
     let mut find_in = |sources: &Sources| {
@@ -120,11 +116,11 @@ fn check_notices_of_copies(
             wrong.push(format!("the grader misses the answers of {}", part.name));
         }
     }
-    Problem::of(&wrong)
+    Error::of(&wrong)
 }
 
 /// Returns the sources after the learner's work on the edition's own parts, except optional ones.
-pub fn solution(skeleton: &Sources, learner: &str, edition: &Edition) -> Result<Sources, Problem> {
+pub fn solution(skeleton: &Sources, learner: &str, edition: &Edition) -> Result<Sources> {
     let mut sources = skeleton.clone();
     for part in parts_of(edition).filter(|part| !edition.shares(part) && !part.on_request) {
         for step in 1..=part.steps().len() {
@@ -135,12 +131,7 @@ pub fn solution(skeleton: &Sources, learner: &str, edition: &Edition) -> Result<
 }
 
 /// Returns the sources after the learner's own work on a step.
-pub fn after_step(
-    before: &Sources,
-    learner: &str,
-    part: &Part,
-    step: usize,
-) -> Result<Sources, Problem> {
+pub fn after_step(before: &Sources, learner: &str, part: &Part, step: usize) -> Result<Sources> {
     let file = Path::new(FOLDER).join(learner).join(format!("{}.patch", part.student_crate()));
     let heading = format!("# {} step {step}\n", part.name);
     let place = format!("{}, {}", file.display(), heading.trim_end());
@@ -160,7 +151,7 @@ pub fn is_of_step_tests(path: &Path) -> bool {
     path.with_extension("").iter().any(|name| name == "steps")
 }
 
-pub fn patched(before: &Sources, diff: &str) -> Result<Sources, Problem> {
+pub fn patched(before: &Sources, diff: &str) -> Result<Sources> {
     let folder = empty_folder("tmp/learner-step")?;
     let sources = folder.join("sources");
     for (path, text) in before {

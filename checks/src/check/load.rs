@@ -6,9 +6,8 @@ mod disturbance;
 use super::CheckRun;
 use super::learner_tree::{LearnerTree, edition_named, parts_of};
 use super::second_look::{PASSES, require, test, write_part};
-use crate::problem::Problem;
 use crate::tested_part::TestedPart;
-use course::{CauseId, Course, Edition, Part, Run, RunVerdict, WakeupDelays};
+use course::{CauseId, Course, Edition, Error, Part, Result, Run, RunVerdict, WakeupDelays};
 use disturbance::Disturbance;
 use std::slice;
 
@@ -19,17 +18,17 @@ const STALL: &str = "stall";
 /// Most of these tests sleep, so they share the one core.
 const ON_REAL_THREADS: [&str; 4] = ["test", "ADVICE=0", "JOBS=8", "LC_ALL=C"];
 
-pub fn all_cases(_: &Course) -> Result<Vec<String>, Problem> {
+pub fn all_cases(_: &Course) -> Result<Vec<String>> {
     let of_solution = |solution| PARTS.map(|part| format!("{solution}-{part}"));
     Ok(SOLUTIONS.into_iter().flat_map(of_solution).chain([STALL.to_owned()]).collect())
 }
 
-pub fn check(check: &CheckRun) -> Result<(), Problem> {
+pub fn check(check: &CheckRun) -> Result<()> {
     let edition = edition_named("2023")?;
     if check.case == STALL {
         return check_stall(edition);
     }
-    let usage = || Problem::Usage(format!("unknown case {}", check.case));
+    let usage = || Error::usage(format!("unknown case {}", check.case));
     let (solution, name) = check.case.split_once('-').ok_or_else(usage)?;
     let part = parts_of(edition).find(|part| part.name == name).ok_or_else(usage)?;
     let tree = tree_with(edition, solution, part)?;
@@ -43,7 +42,7 @@ pub fn check(check: &CheckRun) -> Result<(), Problem> {
     Ok(())
 }
 
-fn tree_with(edition: &Edition, solution: &str, last: &Part) -> Result<LearnerTree, Problem> {
+fn tree_with(edition: &Edition, solution: &str, last: &Part) -> Result<LearnerTree> {
     if solution == "reference" {
         return LearnerTree::new(edition, &last.name);
     }
@@ -57,11 +56,7 @@ fn tree_with(edition: &Edition, solution: &str, last: &Part) -> Result<LearnerTr
     Ok(tree)
 }
 
-fn check_graded_tests(
-    tree: &LearnerTree,
-    part: &Part,
-    disturbance: Disturbance,
-) -> Result<(), Problem> {
+fn check_graded_tests(tree: &LearnerTree, part: &Part, disturbance: Disturbance) -> Result<()> {
     let run = || tree.work_tree.run_make_tests(&ON_REAL_THREADS, slice::from_ref(&part.name), &[]);
     let (results, output) = disturbance.during(&tree.work_tree.build, run)??;
     let failures = results.all().filter(|(_, run)| run.is_reported());
@@ -86,7 +81,7 @@ fn check_second_look(
     part: &Part,
     disturbance: Disturbance,
     idle: &TestedPart,
-) -> Result<(), Problem> {
+) -> Result<()> {
     let work_tree = &tree.work_tree;
     let run = || TestedPart::run(work_tree, edition, part, &["LC_ALL=C"]);
     let loaded = disturbance.during(&work_tree.build, run)??;
@@ -97,7 +92,7 @@ fn check_second_look(
 }
 
 /// A group of this solution never confirms a shard, so each run stalls at its first move.
-fn check_stall(edition: &Edition) -> Result<(), Problem> {
+fn check_stall(edition: &Edition) -> Result<()> {
     const CONFIRMATION: &str = "fn has_received(&self, configuration: u64, shard: usize) -> bool {";
     let mut tree = LearnerTree::new(edition, "4B")?;
     let source = tree.sources.entry("shardkv/src/migration.rs".into()).or_default();

@@ -8,9 +8,8 @@ use super::learner_tree::{edition_named, parts_of};
 use super::programs::empty_folder;
 use super::systems::terminal::Terminal;
 use super::trees::learners_files;
-use crate::problem::Problem;
 use checks::tree::write_file;
-use course::{Course, Part, Solutions};
+use course::{Course, Error, Part, Result, Solutions};
 use handout::editions;
 use handout::paste::paste_answer;
 use handout::solutions::Sources;
@@ -28,11 +27,11 @@ const KEYS: &str = "q quit ";
 const WAITS: [&str; 3] =
     ["Waiting for", "another Cargo", "Blocking waiting for file lock on build"];
 
-pub fn all_editions(_: &Course) -> Result<Vec<String>, Problem> {
+pub fn all_editions(_: &Course) -> Result<Vec<String>> {
     Ok(editions::all()?.iter().map(|edition| edition.name().to_owned()).collect())
 }
 
-pub fn follow_watch(check: &CheckRun) -> Result<(), Problem> {
+pub fn follow_watch(check: &CheckRun) -> Result<()> {
     let edition = edition_named(check.case)?;
     let part = parts_of(edition).find(|part| !part.on_request).expect("an edition has a part");
     let mut learner = Learner::new(edition.name(), part)?;
@@ -61,16 +60,16 @@ pub fn follow_watch(check: &CheckRun) -> Result<(), Problem> {
     watch.wait_for_end()?;
     println!("{}\nthe optimized build was there after {:.0?}", rows.join("\n"), began.elapsed());
     if turns_during_build == 0 {
-        return Err(Problem::Found("no save got its verdict during the optimized build".into()));
+        return Err(Error::found("no save got its verdict during the optimized build"));
     }
     Ok(())
 }
 
-fn time_until_keys(watch: &mut Terminal) -> Result<Duration, Problem> {
+fn time_until_keys(watch: &mut Terminal) -> Result<Duration> {
     let began = Instant::now();
     let screen = watch.wait_for(KEYS)?;
     match WAITS.iter().find(|words| screen.contains(*words)) {
-        Some(words) => Err(Problem::Found(format!("the watch has printed {words:?}"))),
+        Some(words) => Err(Error::found(format!("the watch has printed {words:?}"))),
         None => Ok(began.elapsed()),
     }
 }
@@ -84,7 +83,7 @@ struct Learner {
 }
 
 impl Learner {
-    fn new(edition: &str, part: &'static Part) -> Result<Learner, Problem> {
+    fn new(edition: &str, part: &'static Part) -> Result<Learner> {
         let files = learners_files(edition, "")?;
         let tree = empty_folder("tmp/new-tree")?;
         let mut sources = Sources::new();
@@ -100,7 +99,7 @@ impl Learner {
     }
 
     /// Saves the answer to a step. After the last step, adds a function.
-    fn save(&mut self, step: usize) -> Result<(), String> {
+    fn save(&mut self, step: usize) -> Result<()> {
         let before = self.sources.clone();
         let mut answers = self.solutions.answers.iter();
         match answers.find(|answer| answer.part == self.part.name && answer.step == step) {

@@ -8,9 +8,8 @@ mod runs;
 mod suites;
 
 use super::CheckRun;
-use crate::problem::Problem;
-use checks::tree::{about, read_text};
-use course::root;
+use checks::tree::read_text;
+use course::{Error, Result, about, root};
 use expected::{ExpectedFailures, FailureMode};
 use runs::{Comparison, MAX_COMPARISONS, TestResult, UpstreamTest, compare_with_original};
 use staff::parallel;
@@ -31,7 +30,7 @@ struct FailureTally {
     unexpected: Vec<String>,
 }
 
-pub fn run_upstream_tests(check: &CheckRun) -> Result<(), Problem> {
+pub fn run_upstream_tests(check: &CheckRun) -> Result<()> {
     let (mut verdicts, mut suites) = (FailureTally::new()?, suites::load_suites(check)?);
     let began = Instant::now();
     let done = |what| println!("{what}, after {} s", began.elapsed().as_secs());
@@ -46,7 +45,7 @@ pub fn run_upstream_tests(check: &CheckRun) -> Result<(), Problem> {
     for (name, program) in &found {
         match program {
             Ok(program) => tests.push(UpstreamTest { name, program }),
-            Err(errors) => verdicts.record_failure(name, FailureMode::ToCompile, errors),
+            Err(errors) => verdicts.record_failure(name, FailureMode::ToCompile, &errors.message),
         }
     }
     let cores = parallel::cores();
@@ -56,7 +55,7 @@ pub fn run_upstream_tests(check: &CheckRun) -> Result<(), Problem> {
     {
         if is_long { &mut long } else { &mut short }.push(*test);
         outcome.unwrap_or_else(|output| {
-            verdicts.record_failure(test.name, FailureMode::Simulated, &output)
+            verdicts.record_failure(test.name, FailureMode::Simulated, &output.message)
         });
     }
     done("simulated");
@@ -75,7 +74,7 @@ pub fn run_upstream_tests(check: &CheckRun) -> Result<(), Problem> {
     let advice = format!(
         " (see above); fix the stand-in, or add the test and a reason to {EXPECTED_FAILURES_FILE}"
     );
-    Problem::of(&verdicts.unexpected).map_err(|problem| problem.and(&advice))
+    Error::of(&verdicts.unexpected).map_err(|problem| problem.and(&advice))
 }
 
 /// Runs tests on real threads, this many at a time. Returns those that fail, with their output.
@@ -85,11 +84,11 @@ fn failures_on_real_threads<'t>(
 ) -> Vec<(UpstreamTest<'t>, String)> {
     let outcomes: Vec<TestResult> =
         parallel::map(tests, at_once, |test| test.run_on_real_threads());
-    tests.iter().zip(outcomes).filter_map(|(test, it)| Some((*test, it.err()?))).collect()
+    tests.iter().zip(outcomes).filter_map(|(test, it)| Some((*test, it.err()?.message))).collect()
 }
 
 impl FailureTally {
-    fn new() -> Result<FailureTally, String> {
+    fn new() -> Result<FailureTally> {
         let path = root().join(EXPECTED_FAILURES_FILE);
         let expected: ExpectedFailures =
             toml::from_str(&read_text(&path)?).map_err(about(&path))?;
@@ -132,7 +131,7 @@ impl FailureTally {
         check: &CheckRun,
         suites: &[Suite],
         doubtful: Vec<(UpstreamTest, String)>,
-    ) -> Result<(), String> {
+    ) -> Result<()> {
         let mut originals = None;
         for (test, output) in doubtful {
             let (name, passes) = (test.name, || test.run_on_real_threads().is_ok());

@@ -4,10 +4,9 @@
 use super::CheckRun;
 use super::learner_tree::{LearnerTree, Stop, edition_named, parts_of};
 use super::learners::{after_step, patched};
-use crate::problem::Problem;
 use crate::tested_part::TestedPart;
-use checks::tree::{about, read_text, root};
-use course::{Edition, Part};
+use checks::tree::{read_text, root};
+use course::{Edition, Error, Part, Result, about};
 use handout::solutions::Sources;
 use std::path::Path;
 
@@ -46,7 +45,7 @@ const RACE: [Bug; 2] = [
 ];
 
 impl Bug {
-    fn planted_in(&self, solution: &Sources) -> Result<Sources, String> {
+    fn planted_in(&self, solution: &Sources) -> Result<Sources> {
         let mut sources = solution.clone();
         let text = sources.get_mut(Path::new(self.file)).filter(|text| text.contains(self.old));
         let text = text.ok_or_else(|| format!("{} lacks `{}`", self.file, self.old))?;
@@ -56,7 +55,7 @@ impl Bug {
 }
 
 /// Checks that the patch and the bugs still apply, without compiling anything.
-pub fn check_patch(skeleton: &Sources, edition: &Edition) -> Result<(), Problem> {
+pub fn check_patch(skeleton: &Sources, edition: &Edition) -> Result<()> {
     let solution = with_own_threads(skeleton, edition)?;
     WRONG_RULE.planted_in(&solution)?;
     NOTHING_APPLIED.planted_in(&solution)?;
@@ -64,11 +63,11 @@ pub fn check_patch(skeleton: &Sources, edition: &Edition) -> Result<(), Problem>
     Ok(())
 }
 
-fn with_race(solution: &Sources) -> Result<Sources, String> {
+fn with_race(solution: &Sources) -> Result<Sources> {
     RACE.iter().try_fold(solution.clone(), |sources, bug| bug.planted_in(&sources))
 }
 
-pub fn follow_page(_: &CheckRun) -> Result<(), Problem> {
+pub fn follow_page(_: &CheckRun) -> Result<()> {
     let edition = edition_named("2023")?;
     let mut tree = LearnerTree::new(edition, "")?;
     let solution = with_own_threads(&tree.sources, edition)?;
@@ -84,7 +83,7 @@ pub fn follow_page(_: &CheckRun) -> Result<(), Problem> {
     go_on_with_members(&mut tree, edition.course.parts_named("5A")[0])
 }
 
-fn pass_tests(tree: &LearnerTree, edition: &Edition) -> Result<(), Problem> {
+fn pass_tests(tree: &LearnerTree, edition: &Edition) -> Result<()> {
     tree.forget_progress()?;
     tree.save()?;
     let (has_passed, output) = tree.work_tree.cargo(&["test", "-p", "raft", "--lib", "part_2"])?;
@@ -97,7 +96,7 @@ fn pass_tests(tree: &LearnerTree, edition: &Edition) -> Result<(), Problem> {
     expect_stop(tree, edition.course.parts_named("2D")[0], &Stop::Passes)
 }
 
-fn name_the_transition(tree: &LearnerTree, edition: &Edition) -> Result<(), Problem> {
+fn name_the_transition(tree: &LearnerTree, edition: &Edition) -> Result<()> {
     tree.save()?;
     let part = edition.course.parts_named("2B")[0];
     let report = TestedPart::run(&tree.work_tree, edition, part, &["LC_ALL=C"])?.output;
@@ -106,7 +105,7 @@ fn name_the_transition(tree: &LearnerTree, edition: &Edition) -> Result<(), Prob
     require(is_named, "the report names the transition", &report)
 }
 
-fn show_the_race(tree: &LearnerTree) -> Result<(), Problem> {
+fn show_the_race(tree: &LearnerTree) -> Result<()> {
     tree.save()?;
     let command = ["sim", "TEST=lesson-paused-start", "SEEDS=200", "OPTIMIZED=0", "LC_ALL=C"];
     let (_, report) = tree.work_tree.run_make(&command)?;
@@ -125,7 +124,7 @@ fn show_the_race(tree: &LearnerTree) -> Result<(), Problem> {
 }
 
 /// The words of the failing step name functions that this solution lacks.
-fn point_to_the_page(tree: &LearnerTree) -> Result<(), Problem> {
+fn point_to_the_page(tree: &LearnerTree) -> Result<()> {
     for command in ["watch --once --part 2D", "hint --part 2D", "solution --part 2B --step=7"] {
         let (_, screen) = tree.lab(&Vec::from_iter(command.split(' ')))?;
         println!("{screen}");
@@ -135,26 +134,26 @@ fn point_to_the_page(tree: &LearnerTree) -> Result<(), Problem> {
     Ok(())
 }
 
-fn go_on_with_members(tree: &mut LearnerTree, part: &Part) -> Result<(), Problem> {
+fn go_on_with_members(tree: &mut LearnerTree, part: &Part) -> Result<()> {
     tree.forget_progress()?;
     expect_stop(tree, part, &Stop::Step(1))?;
     tree.sources = after_part(tree.sources.clone(), part)?;
     expect_stop(tree, part, &Stop::Passes)
 }
 
-fn expect_stop(tree: &LearnerTree, part: &Part, expected: &Stop) -> Result<(), Problem> {
+fn expect_stop(tree: &LearnerTree, part: &Part, expected: &Stop) -> Result<()> {
     let stop = tree.watch(part)?;
     let claim = format!("the watch of {} ends with {expected:?}", part.name);
     require(stop == *expected, &claim, &format!("{stop:?}"))
 }
 
 /// Returns the solution with the event loop, after all parts except optional ones.
-pub fn whole_solution(skeleton: &Sources, edition: &Edition) -> Result<Sources, Problem> {
+pub fn whole_solution(skeleton: &Sources, edition: &Edition) -> Result<Sources> {
     let is_later = |part: &&Part| !part.name.starts_with('2') && !part.on_request;
     parts_of(edition).filter(is_later).try_fold(with_own_threads(skeleton, edition)?, after_part)
 }
 
-fn with_own_threads(skeleton: &Sources, edition: &Edition) -> Result<Sources, Problem> {
+fn with_own_threads(skeleton: &Sources, edition: &Edition) -> Result<Sources> {
     let sources = parts_before_page(edition).try_fold(skeleton.clone(), after_part)?;
     let diff = read_text(&root().join(PATCH_FILE))?;
     patched(&sources, &diff).map_err(|problem| problem.at(PATCH_FILE))
@@ -164,11 +163,11 @@ fn parts_before_page(edition: &Edition) -> impl Iterator<Item = &Part> {
     parts_of(edition).filter(|part| part.name.starts_with('2'))
 }
 
-fn after_part(before: Sources, part: &Part) -> Result<Sources, Problem> {
+fn after_part(before: Sources, part: &Part) -> Result<Sources> {
     let mut steps = 1..=part.steps().len();
     steps.try_fold(before, |sources, step| after_step(&sources, LEARNER, part, step))
 }
 
-fn require(holds: bool, claim: &str, output: &str) -> Result<(), Problem> {
-    if holds { Ok(()) } else { Err(Problem::Found(format!("expected that {claim}:\n{output}"))) }
+fn require(holds: bool, claim: &str, output: &str) -> Result<()> {
+    if holds { Ok(()) } else { Err(Error::found(format!("expected that {claim}:\n{output}"))) }
 }

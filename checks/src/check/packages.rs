@@ -2,10 +2,9 @@
 
 use super::CheckRun;
 use super::programs::{cannot_start, cargo, cargo_minor_version, empty_folder, run};
-use crate::problem::Problem;
 use checks::tools::answer;
-use checks::tree::{about, read_text, write_file};
-use course::root;
+use checks::tree::{read_text, write_file};
+use course::{Error, Result, about, root};
 use handout::manifests;
 use staff::work_tree::remove;
 use std::fs;
@@ -23,7 +22,7 @@ const PROGRAM_PACKAGES: [&str; 2] = ["linear", "raftlab"];
 const FETCH_FAILED_EXIT_CODE: i32 = 3;
 
 /// Builds each package from its own contents, and installs the programs of the last commit.
-pub fn check_packages(check: &CheckRun) -> Result<(), Problem> {
+pub fn check_packages(check: &CheckRun) -> Result<()> {
     // Cargo unpacks each package once per build folder, into its own home. If the folder had the
     // same path as before, Cargo would build the files of an earlier run.
     let folder = empty_folder("packages/elsewhere")?;
@@ -49,7 +48,7 @@ pub fn check_packages(check: &CheckRun) -> Result<(), Problem> {
 }
 
 /// Tests the example of docs/any-threads.md in its own folder, with the kit of the last commit.
-pub fn check_example(check: &CheckRun) -> Result<(), Problem> {
+pub fn check_example(check: &CheckRun) -> Result<()> {
     let (folder, commit) = (empty_folder("packages/example")?, head_commit()?);
     let mut git = Command::new("git");
     let archive = git.args(["archive", "HEAD:kit/plain/example"]).current_dir(root()).output();
@@ -73,7 +72,7 @@ pub fn check_example(check: &CheckRun) -> Result<(), Problem> {
         Some(FETCH_FAILED_EXIT_CODE) => {
             check.skip("the example", "the crate threadpool cannot be fetched")
         }
-        _ => return Err(Problem::Found(String::from("threadpool.sh failed (see above)"))),
+        _ => return Err(Error::found("threadpool.sh failed (see above)")),
     }
     Ok(())
 }
@@ -82,7 +81,8 @@ fn repository_url() -> String {
     format!("file://{}", root().display())
 }
 
-fn head_commit() -> Result<String, String> {
+fn head_commit() -> Result<String> {
     let commit = answer(Command::new("git").args(["rev-parse", "HEAD"]).current_dir(root()));
-    commit.ok_or_else(|| String::from("this tree has no commit: run this check in a Git clone"))
+    Ok(commit
+        .ok_or_else(|| String::from("this tree has no commit: run this check in a Git clone"))?)
 }

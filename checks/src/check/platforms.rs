@@ -2,10 +2,8 @@
 
 use super::CheckRun;
 use super::programs::{lab, output, run};
-use crate::problem::Problem;
 use checks::tools::answer;
-use checks::tree::about;
-use course::{Make, root};
+use course::{Error, Make, Result, about, root};
 use staff::work_tree::target_directory;
 use std::env;
 use std::fs;
@@ -36,7 +34,7 @@ int pthread_create(void *thread, void *attributes, void *start, void *argument) 
 const KIT_FAULT: i32 = 4;
 
 /// Runs 2A on a system that refuses the outer limit on memory, and then also some threads.
-pub fn test_without_data_limit(_: &CheckRun) -> Result<(), Problem> {
+pub fn test_without_data_limit(_: &CheckRun) -> Result<()> {
     if !cfg!(target_os = "linux") {
         return Ok(());
     }
@@ -52,14 +50,14 @@ pub fn test_without_data_limit(_: &CheckRun) -> Result<(), Problem> {
     let output = String::from_utf8_lossy(&ended.stdout);
     if ended.status.code() != Some(KIT_FAULT) || !output.contains("too few threads") {
         let blamed = format!("{output}a refused thread must be the machine's fault (see above)");
-        return Err(Problem::Found(blamed));
+        return Err(Error::found(blamed));
     }
     Ok(())
 }
 
 /// Checks that the libraries and programs compile with the oldest supported Rust. The case of the
 /// sweep names a part, which must pass. It also compiles all tests.
-pub fn test_with_oldest_rust(check: &CheckRun) -> Result<(), Problem> {
+pub fn test_with_oldest_rust(check: &CheckRun) -> Result<()> {
     let Some(programs) = oldest_toolchain(check, &format!("Rust {OLDEST_RUST}")) else {
         return Ok(());
     };

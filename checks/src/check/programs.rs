@@ -1,10 +1,8 @@
 //! Starts Cargo, the runner and other programs in this tree. Their output goes to the screen.
 
 use crate::capture;
-use crate::problem::Problem;
 use checks::tools::answer;
-use checks::tree::about;
-use course::{CargoArtifact, root};
+use course::{CargoArtifact, Error, Result, about, root};
 use serde_json::Value;
 use staff::work_tree::{remove, target_directory};
 use std::collections::BTreeSet;
@@ -24,11 +22,11 @@ pub fn lab(arguments: &[&str]) -> Command {
 }
 
 /// Runs a program, which must succeed.
-pub fn run(command: &mut Command) -> Result<(), Problem> {
+pub fn run(command: &mut Command) -> Result<()> {
     if command.stdin(Stdio::null()).status().map_err(cannot_start(command))?.success() {
         return Ok(());
     }
-    Err(Problem::Found(format!("`{}` failed (see above)", command_line(command))))
+    Err(Error::found(format!("`{}` failed (see above)", command_line(command))))
 }
 
 fn command_line(command: &Command) -> String {
@@ -39,12 +37,12 @@ fn command_line(command: &Command) -> String {
 }
 
 /// Runs a program, whether it fails or not, and returns its output instead of showing it.
-pub fn output(command: &mut Command) -> Result<Output, String> {
-    capture::output(command).map_err(cannot_start(command))
+pub fn output(command: &mut Command) -> Result<Output> {
+    Ok(capture::output(command).map_err(cannot_start(command))?)
 }
 
 /// Runs a program, which must end as expected and print these words. Returns its output.
-pub fn expect(command: &mut Command, must_succeed: bool, words: &str) -> Result<String, Problem> {
+pub fn expect(command: &mut Command, must_succeed: bool, words: &str) -> Result<String> {
     let Output { status, stdout, stderr } = output(command)?;
     let said = String::from_utf8_lossy(&[stderr, stdout].concat()).into_owned();
     let command = command_line(command);
@@ -53,18 +51,18 @@ pub fn expect(command: &mut Command, must_succeed: bool, words: &str) -> Result<
         return Ok(said);
     }
     let end = if must_succeed { "succeed" } else { "fail" };
-    Err(Problem::Found(format!("`{command}` must {end} and print {words:?}:\n{said}")))
+    Err(Error::found(format!("`{command}` must {end} and print {words:?}:\n{said}")))
 }
 
 /// Runs a Cargo command that builds something, and returns what it has built.
-pub fn build_artifacts(cargo: &mut Command) -> Result<Vec<CargoArtifact>, Problem> {
+pub fn build_artifacts(cargo: &mut Command) -> Result<Vec<CargoArtifact>> {
     cargo.arg("--message-format=json-render-diagnostics").stderr(Stdio::inherit());
-    let failed = || Problem::Found(String::from("the code does not compile (see above)"));
+    let failed = || Error::found("the code does not compile (see above)");
     Ok(CargoArtifact::all_in(answer(cargo).ok_or_else(failed)?.as_bytes()))
 }
 
 /// Builds the program `staff`, and returns its path.
-pub fn staff_program() -> Result<PathBuf, Problem> {
+pub fn staff_program() -> Result<PathBuf> {
     let mut built = build_artifacts(&mut cargo(&["build", "--quiet", "--package=staff"]))?;
     built.retain(|artifact| artifact.name == "staff");
     let program = built.into_iter().find_map(|artifact| artifact.program);
@@ -78,7 +76,7 @@ pub fn dependency_options(built: &[CargoArtifact]) -> BTreeSet<String> {
 }
 
 /// Returns Cargo's description of each package. `options` are those of `cargo metadata`.
-pub fn package_metadata(tree: &Path, options: &str) -> Result<Vec<Value>, String> {
+pub fn package_metadata(tree: &Path, options: &str) -> Result<Vec<Value>> {
     let mut cargo = cargo(&["metadata", "--format-version=1", options]);
     let json = answer(cargo.current_dir(tree).stderr(Stdio::inherit())).unwrap_or_default();
     let mut json: Value = serde_json::from_str(&json).unwrap_or_default();
@@ -87,7 +85,7 @@ pub fn package_metadata(tree: &Path, options: &str) -> Result<Vec<Value>, String
 }
 
 /// Returns the names of the tests in a test program. `options` may select some of them.
-pub fn list_tests(program: &Path, options: &[&str]) -> Result<BTreeSet<String>, String> {
+pub fn list_tests(program: &Path, options: &[&str]) -> Result<BTreeSet<String>> {
     let list = answer(Command::new(program).arg("--list").args(options));
     let list = list.ok_or_else(|| format!("{} cannot list its tests", program.display()))?;
     Ok(list.lines().filter_map(|line| line.strip_suffix(": test")).map(String::from).collect())
@@ -111,7 +109,7 @@ pub fn rustc() -> Command {
 }
 
 /// Returns an empty folder in the target directory.
-pub fn empty_folder(name: &str) -> Result<PathBuf, String> {
+pub fn empty_folder(name: &str) -> Result<PathBuf> {
     let folder = target_directory().join(name);
     remove(&folder)?;
     fs::create_dir_all(&folder).map_err(about(&folder))?;
@@ -119,13 +117,13 @@ pub fn empty_folder(name: &str) -> Result<PathBuf, String> {
 }
 
 /// Checks that a component of Rust is installed. `command` is its command in Cargo.
-pub fn require_component(component: &str, command: &str) -> Result<(), Problem> {
+pub fn require_component(component: &str, command: &str) -> Result<()> {
     let missing =
         || format!("{component} is not installed: run `rustup component add {component}`");
     Ok(answer(&mut cargo(&[command, "--version"])).map(drop).ok_or_else(missing)?)
 }
 
-pub fn require_git() -> Result<(), Problem> {
+pub fn require_git() -> Result<()> {
     let missing = || String::from("Git is not installed: run `sudo apt install git`");
     Ok(answer(Command::new("git").arg("--version")).map(drop).ok_or_else(missing)?)
 }

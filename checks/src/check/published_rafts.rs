@@ -7,8 +7,7 @@ use super::CheckRun;
 use super::programs::{require_component, run};
 use super::trees::{edit, files_of};
 use crate::places;
-use crate::problem::Problem;
-use course::{CauseId, root};
+use course::{CauseId, Error, Result, root};
 use handout::tree::Tree;
 use staff::results::{Results, has_passed};
 use staff::work_tree::WorkTree;
@@ -29,26 +28,26 @@ const BROKEN_INVARIANT: CauseId = CauseId::VoteUpToDate;
 /// With the tests' profile, the build scripts of raft-rs are compiled only once.
 const CLIPPY: &str = "clippy --quiet --no-deps --profile=optimized -- -Dwarnings";
 
-pub fn check_library(check: &CheckRun) -> Result<(), Problem> {
+pub fn check_library(check: &CheckRun) -> Result<()> {
     match check.case {
         "raft-rs" => accept_raft_rs(check, &linted_tree()?),
         "raftbare" => name_bug_of_raftbare(check, &linted_tree()?),
-        _ => Err(Problem::Usage(String::from("missing case; name raft-rs or raftbare"))),
+        _ => Err(Error::usage("missing case; name raft-rs or raftbare")),
     }
 }
 
-fn accept_raft_rs(check: &CheckRun, work_tree: &WorkTree) -> Result<(), Problem> {
+fn accept_raft_rs(check: &CheckRun, work_tree: &WorkTree) -> Result<()> {
     for (tests, seeds) in [("2", SEEDS), (HUNTS, SCENARIOS_PER_HUNT)] {
         let results = simulate(check, work_tree, tests, seeds)?;
         if results.ended != "passed" {
-            return Err(Problem::Found(format!("raft-rs does not pass {tests} (see above)")));
+            return Err(Error::found(format!("raft-rs does not pass {tests} (see above)")));
         }
         check.add_passed(results.all().count());
     }
     Ok(())
 }
 
-fn name_bug_of_raftbare(check: &CheckRun, work_tree: &WorkTree) -> Result<(), Problem> {
+fn name_bug_of_raftbare(check: &CheckRun, work_tree: &WorkTree) -> Result<()> {
     let results = simulate(check, work_tree, TEST_OF_BUG, SEEDS)?;
     let failures = results.runs(TEST_OF_BUG).iter().filter(|run| !has_passed(run));
     let causes: Vec<_> = failures.map(|run| run.failure_cause()).collect();
@@ -56,19 +55,14 @@ fn name_bug_of_raftbare(check: &CheckRun, work_tree: &WorkTree) -> Result<(), Pr
         return Ok(());
     }
     let ids: Vec<_> = causes.iter().map(|cause| &cause.id).collect();
-    Err(Problem::Found(format!(
+    Err(Error::found(format!(
         "raftbare must fail {TEST_OF_BUG}, and only by \"{}\", but its failures are {ids:?}",
         BROKEN_INVARIANT.claim()
     )))
 }
 
 /// The optimized build is worth compiling, because it runs raft-rs about ten times as fast.
-fn simulate(
-    check: &CheckRun,
-    work_tree: &WorkTree,
-    tests: &str,
-    seeds: u32,
-) -> Result<Results, String> {
+fn simulate(check: &CheckRun, work_tree: &WorkTree, tests: &str, seeds: u32) -> Result<Results> {
     let seeds = format!("SEEDS={seeds}");
     let arguments = ["sim", &seeds, "RULES=required", "OPTIMIZED=1", "EDITION=2023"];
     let library = [("PUBLISHED_RAFT", check.case.into())];
@@ -78,7 +72,7 @@ fn simulate(
 }
 
 /// The checks `format` and `clippy` do not see the adapter, because it is outside the workspace.
-fn linted_tree() -> Result<WorkTree, Problem> {
+fn linted_tree() -> Result<WorkTree> {
     require_component("rustfmt", "fmt")?;
     require_component("clippy", "clippy")?;
     let work_tree = places::for_clone()?;
@@ -91,7 +85,7 @@ fn linted_tree() -> Result<WorkTree, Problem> {
     Ok(work_tree)
 }
 
-fn files_with_adapter() -> Result<Tree, Problem> {
+fn files_with_adapter() -> Result<Tree> {
     let mut files = files_of(root())?;
     files.retain(|path, _| !path.starts_with("raft"));
     for (path, text) in files_of(&root().join(ADAPTER))? {

@@ -5,7 +5,7 @@ use super::CheckRun;
 use super::platforms::oldest_toolchain;
 use super::programs::{cargo_minor_version, output};
 use super::trees::learners_files_with;
-use crate::problem::Problem;
+use course::{Error, Result};
 use handout::editions;
 use staff::work_tree::{WorkTree, target_directory};
 use std::env;
@@ -29,7 +29,7 @@ struct Toolchain {
     has_lints: bool,
 }
 
-pub fn check_new_workspaces(check: &CheckRun) -> Result<(), Problem> {
+pub fn check_new_workspaces(check: &CheckRun) -> Result<()> {
     let toolchains = toolchains(check);
     for edition in editions::all()? {
         for style in ["BARE=0", "BARE=1"] {
@@ -65,7 +65,7 @@ fn toolchains(check: &CheckRun) -> Vec<Toolchain> {
 }
 
 impl Toolchain {
-    fn check(&self, work_tree: &WorkTree) -> Result<(), Problem> {
+    fn check(&self, work_tree: &WorkTree) -> Result<()> {
         for arguments in CARGO_COMMANDS {
             require_no_warning(self.command(work_tree, self.cargo()).args(arguments))?;
         }
@@ -92,7 +92,7 @@ impl Toolchain {
     }
 }
 
-fn require_no_warning(command: &mut Command) -> Result<(), Problem> {
+fn require_no_warning(command: &mut Command) -> Result<()> {
     let ended = output(command)?;
     let said = String::from_utf8_lossy(&ended.stderr);
     let Some(start) = said.find("warning").or((!ended.status.success()).then_some(0)) else {
@@ -100,5 +100,5 @@ fn require_no_warning(command: &mut Command) -> Result<(), Problem> {
     };
     println!("{}", &said[start..]);
     let words = Vec::from_iter(command.get_args().map(|word| word.to_string_lossy()));
-    Err(Problem::Found(format!("`{}` warns or fails (see above)", words.join(" "))))
+    Err(Error::found(format!("`{}` warns or fails (see above)", words.join(" "))))
 }

@@ -7,11 +7,10 @@ mod marks;
 
 use super::CheckRun;
 use super::learner_tree::{LearnerTree, edition_named};
-use crate::problem::Problem;
 use crate::tested_part::TestedPart;
 use bug::{Bug, Designs};
-use checks::tree::{about, write_file};
-use course::{Course, Edition, Part};
+use checks::tree::write_file;
+use course::{Course, Edition, Error, Part, Result, about};
 use marks::{claims_race, marked_lines};
 use staff::work_tree::{remove, target_directory};
 use std::collections::BTreeSet;
@@ -47,7 +46,7 @@ struct Row {
 }
 
 /// Returns a case for each bug, and for each letter with which the names begin.
-pub fn all_cases(_: &Course) -> Result<Vec<String>, Problem> {
+pub fn all_cases(_: &Course) -> Result<Vec<String>> {
     let names = bug::all_names()?;
     let letters = names.iter().map(|name| name.chars().take(1).collect());
     let mut cases: BTreeSet<String> = letters.collect();
@@ -56,12 +55,12 @@ pub fn all_cases(_: &Course) -> Result<Vec<String>, Problem> {
 }
 
 /// Checks that each patch applies and that its guilty lines exist, without compiling anything.
-pub fn check_patches(tree: &LearnerTree, edition: &Edition) -> Result<(), Problem> {
+pub fn check_patches(tree: &LearnerTree, edition: &Edition) -> Result<()> {
     let designs = Designs::new(&tree.sources, edition)?;
     Bug::read_all("", &designs, edition).map(drop)
 }
 
-pub fn measure(check: &CheckRun) -> Result<(), Problem> {
+pub fn measure(check: &CheckRun) -> Result<()> {
     let edition = edition_named("2023")?;
     let mut tree = LearnerTree::new(edition, "")?;
     let designs = Designs::new(&tree.sources, edition)?;
@@ -94,7 +93,7 @@ pub fn measure(check: &CheckRun) -> Result<(), Problem> {
     Ok(())
 }
 
-fn move_if_present(from: &Path, to: &Path) -> Result<(), String> {
+fn move_if_present(from: &Path, to: &Path) -> Result<()> {
     if !from.exists() {
         return Ok(());
     }
@@ -103,28 +102,20 @@ fn move_if_present(from: &Path, to: &Path) -> Result<(), String> {
 }
 
 /// Lets the runner compile the optimized build of these parts, for a correct solution.
-fn build_optimized<'p>(
-    tree: &LearnerTree,
-    parts: impl Iterator<Item = &'p Part>,
-) -> Result<(), Problem> {
+fn build_optimized<'p>(tree: &LearnerTree, parts: impl Iterator<Item = &'p Part>) -> Result<()> {
     tree.save()?;
     let hunts: BTreeSet<String> = parts.map(|part| format!("hunt-{}", part.name)).collect();
     for hunt in hunts {
         let (has_passed, output) = tree.work_tree.run_make(&[&hunt, "N=1", "OPTIMIZED=1"])?;
         if !has_passed {
-            return Err(Problem::Found(format!("`make {hunt}` fails without a bug:\n{output}")));
+            return Err(Error::found(format!("`make {hunt}` fails without a bug:\n{output}")));
         }
     }
     Ok(())
 }
 
 /// Runs `make test` on a bug, saves the last screen, and prints the row.
-fn test(
-    tree: &mut LearnerTree,
-    edition: &Edition,
-    bug: &Bug,
-    build: Build,
-) -> Result<Row, Problem> {
+fn test(tree: &mut LearnerTree, edition: &Edition, bug: &Bug, build: Build) -> Result<Row> {
     tree.sources = bug.sources.clone();
     tree.save()?;
     tree.forget_progress()?;

@@ -6,9 +6,7 @@ mod session;
 use super::CheckRun;
 use super::programs::{cannot_start, empty_folder, expect, quoted, run};
 use crate::places;
-use crate::problem::Problem;
-use checks::tree::about;
-use course::{Course, root};
+use course::{Course, Error, Result, about, root};
 use handout::through::{Style, Through};
 use handout::tree::tree;
 use session::Session;
@@ -29,7 +27,7 @@ const TEXTS: [(&str, &[u8]); 6] = [
 
 const COUNTS: [&str; 3] = ["ant 4", "bee 3", "山 1"];
 
-pub fn run_jobs(_: &CheckRun) -> Result<(), Problem> {
+pub fn run_jobs(_: &CheckRun) -> Result<()> {
     let course = Course::load();
     let place = places::for_handout()?;
     for style in [Style::Bare, Style::Guided] {
@@ -45,7 +43,7 @@ pub fn run_jobs(_: &CheckRun) -> Result<(), Problem> {
     run_on_odd_files(&place)
 }
 
-fn run_on_odd_files(place: &WorkTree) -> Result<(), Problem> {
+fn run_on_odd_files(place: &WorkTree) -> Result<()> {
     let folder = &empty_folder("real-files")?;
     for (name, bytes) in TEXTS.into_iter().chain([("picture.png", &b"\x89PNG\0"[..])]) {
         let file = folder.join(name);
@@ -58,7 +56,7 @@ fn run_on_odd_files(place: &WorkTree) -> Result<(), Problem> {
     expect(&mut job(&[texts[0], "picture.png"], "out"), false, "picture.png")?;
     expect(&mut job(&texts, "one"), false, "exists already")?;
     if !kill_in_first_map(job(&texts, "out"), Victim::Worker)? {
-        return Err(Problem::Found(String::from("the job must survive a killed worker")));
+        return Err(Error::found("the job must survive a killed worker"));
     }
     check_counts(&folder.join("out"))?;
     kill_in_first_map(job(&texts, "stopped"), Victim::Coordinator).map(drop)
@@ -78,12 +76,12 @@ enum Victim {
 }
 
 /// Returns whether the job has succeeded. Its output ends only when all its processes have ended.
-fn kill_in_first_map(mut job: Command, victim: Victim) -> Result<bool, Problem> {
+fn kill_in_first_map(mut job: Command, victim: Victim) -> Result<bool> {
     let mut coordinator = job.stdout(Stdio::piped()).spawn().map_err(cannot_start(&job))?;
     let output = BufReader::new(coordinator.stdout.take().expect("the output is piped"));
     let mut lines = output.lines().map_while(Result::ok).inspect(|line| println!("{line}"));
     let mapping = lines.find(|line| line.starts_with("worker"));
-    let mapping = mapping.ok_or_else(|| Problem::Found(String::from("no worker has begun")))?;
+    let mapping = mapping.ok_or_else(|| Error::found("no worker has begun"))?;
     let id = match victim {
         Victim::Worker => mapping.split(' ').nth(1).unwrap_or_default().to_owned(),
         Victim::Coordinator => coordinator.id().to_string(),
@@ -93,13 +91,13 @@ fn kill_in_first_map(mut job: Command, victim: Victim) -> Result<bool, Problem> 
     Ok(coordinator.wait().is_ok_and(|status| status.success()))
 }
 
-fn check_counts(out: &Path) -> Result<(), Problem> {
+fn check_counts(out: &Path) -> Result<()> {
     let read = |number| fs::read_to_string(out.join(format!("mr-out-{number}"))).ok();
     let text: String = (0..10).filter_map(read).collect();
     let mut lines = Vec::from_iter(text.lines());
     lines.sort();
     if lines != COUNTS {
-        return Err(Problem::Found(format!("the counts must be {COUNTS:?}, not {lines:?}")));
+        return Err(Error::found(format!("the counts must be {COUNTS:?}, not {lines:?}")));
     }
     Ok(())
 }

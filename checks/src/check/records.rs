@@ -3,9 +3,7 @@
 use super::CheckRun;
 use super::programs::{lab, output};
 use super::reference::{SHORT_TESTS, run_lab_test};
-use crate::problem::Problem;
-use checks::tree::about;
-use course::{LabKind, Run, RunVerdict};
+use course::{LabKind, Result, Run, RunVerdict, about};
 use staff::results::Results;
 use staff::work_tree::target_directory;
 use std::fs;
@@ -13,7 +11,7 @@ use std::path::Path;
 use trace::Event;
 
 /// `make check-all` replays some short tests. In the sweep, each lab is a case.
-pub fn record_and_replay(check: &CheckRun) -> Result<(), Problem> {
+pub fn record_and_replay(check: &CheckRun) -> Result<()> {
     let tests = if check.case.is_empty() { SHORT_TESTS } else { check.case };
     let json = target_directory().join("check.json");
     let arguments = format!("--mode=os --optimized=1 --keep {tests}");
@@ -35,7 +33,7 @@ pub fn record_and_replay(check: &CheckRun) -> Result<(), Problem> {
 }
 
 /// Returns the replay, which must pass with the same figures.
-fn replay(run: &Run, json: &Path) -> Result<Run, String> {
+fn replay(run: &Run, json: &Path) -> Result<Run> {
     let record = run.record_file().ok_or("the run has left no record")?;
     let mut lab = lab(&["replay", "--optimized=1", "--record"]);
     lab.arg(record).arg("--json").arg(json);
@@ -43,29 +41,31 @@ fn replay(run: &Run, json: &Path) -> Result<Run, String> {
     let results = Results::read(&fs::read(json).map_err(about(json))?)?;
     let (_, again) = results.all().next().ok_or("the replay has not run")?;
     if again.verdict != RunVerdict::Pass {
-        return Err(format!("{}; its record is {}", again.summary(), record.display()));
+        return Err(format!("{}; its record is {}", again.summary(), record.display()).into());
     }
     if again.figures != run.figures {
-        return Err(format!("the figures are {:?}, then {:?}", run.figures, again.figures));
+        return Err(format!("the figures are {:?}, then {:?}", run.figures, again.figures).into());
     }
     Ok(again.clone())
 }
 
 /// Returns the number of events that were compared.
-fn compare_events(run: &Run, again: &Run) -> Result<usize, String> {
+fn compare_events(run: &Run, again: &Run) -> Result<usize> {
     // The recorded run goes on after the end of its record.
     let first = events(run)?;
     let second = events(again)?;
     match first.iter().zip(&second).find(|(one, other)| one != other) {
-        Some((one, other)) => Err(format!("the run has {one:?}, but its replay has {other:?}")),
-        None if second.is_empty() => Err(String::from("the replay has no events")),
+        Some((one, other)) => {
+            Err(format!("the run has {one:?}, but its replay has {other:?}").into())
+        }
+        None if second.is_empty() => Err("the replay has no events".into()),
         None => Ok(first.len().min(second.len())),
     }
 }
 
 /// Returns the events up to the first gap in their file, with their times and threads. Their
 /// numbers are left out, because log lines have numbers too.
-fn events(run: &Run) -> Result<Vec<Event>, String> {
+fn events(run: &Run) -> Result<Vec<Event>> {
     let file = run.files.as_ref().ok_or("the run has left no files")?.join(trace::file::NAME);
     let events = trace::file::read(&file).map_err(about(&file))?.events;
     let whole = events.into_iter().zip(1..).take_while(|(event, number)| event.number == *number);

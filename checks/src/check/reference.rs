@@ -5,9 +5,7 @@
 
 use super::programs::{lab, run};
 use super::{CheckRun, seed_hashes};
-use crate::problem::Problem;
-use checks::tree::about;
-use course::{DEFAULT_EDITION, Part, RunVerdict, TestRequest};
+use course::{DEFAULT_EDITION, Error, Part, Result, RunVerdict, TestRequest, about};
 use handout::editions;
 use staff::results::Results;
 use staff::work_tree::target_directory;
@@ -34,7 +32,7 @@ const SEED_BATCHES: [&str; 6] = [
 ];
 
 /// Simulates each graded test of each edition once. A part that editions share is tested once.
-pub fn simulate_graded_tests(check: &CheckRun) -> Result<(), Problem> {
+pub fn simulate_graded_tests(check: &CheckRun) -> Result<()> {
     for edition in editions::all()? {
         let is_own =
             |part: &&Part| !part.is_beyond() && (edition.is_main() || !edition.shares(part));
@@ -49,7 +47,7 @@ pub fn simulate_graded_tests(check: &CheckRun) -> Result<(), Problem> {
 }
 
 /// A part of `seeds` and `hunts`, without the optimized build that takes most of their time.
-pub fn simulate_beyond_graded_tests(check: &CheckRun) -> Result<(), Problem> {
+pub fn simulate_beyond_graded_tests(check: &CheckRun) -> Result<()> {
     simulate(check, "--optimized=0 --seeds=1 beyond-1 beyond-2")?;
     simulate(check, "--optimized=0 --seeds=1 --check=determinism 1 2A 2B")?;
     // A hunt's scenarios may change with each release, so their hashes are not compared.
@@ -57,38 +55,38 @@ pub fn simulate_beyond_graded_tests(check: &CheckRun) -> Result<(), Problem> {
     run_lab_test(check, hunts, &[], &[], &target_directory().join("check.json")).map(drop)
 }
 
-pub fn simulate_few_seeds(check: &CheckRun) -> Result<(), Problem> {
+pub fn simulate_few_seeds(check: &CheckRun) -> Result<()> {
     let seeds = ["--seeds=5 2 5 beyond-2", "--seeds=2 3", "--seeds=1 1 4"];
     seeds.iter().try_for_each(|seeds| simulate(check, seeds))
 }
 
-pub fn simulate_many_seeds(check: &CheckRun) -> Result<(), Problem> {
+pub fn simulate_many_seeds(check: &CheckRun) -> Result<()> {
     SEED_BATCHES.iter().try_for_each(|seeds| simulate(check, &format!("--optimized=1 {seeds}")))
 }
 
-pub fn test_short_on_real_threads(check: &CheckRun) -> Result<(), Problem> {
+pub fn test_short_on_real_threads(check: &CheckRun) -> Result<()> {
     test_in_real_time(check, &format!("--mode=os --optimized=0 --jobs=6 {SHORT_TESTS}"))
 }
 
-pub fn test_on_real_threads(check: &CheckRun) -> Result<(), Problem> {
+pub fn test_on_real_threads(check: &CheckRun) -> Result<()> {
     ["1 beyond-1", "2 5", "3", "4"]
         .iter()
         .try_for_each(|labs| test_in_real_time(check, &format!("--mode=os {labs}")))
 }
 
-pub fn test_in_processes(check: &CheckRun) -> Result<(), Problem> {
+pub fn test_in_processes(check: &CheckRun) -> Result<()> {
     test_in_real_time(check, &format!("--mode=process {MULTI_PROCESS_TESTS}"))
 }
 
-pub fn run_chaos(check: &CheckRun) -> Result<(), Problem> {
+pub fn run_chaos(check: &CheckRun) -> Result<()> {
     run(lab(&["make", "chaos"]).env("FOR", "1m").env("EDITION", check.case))
 }
 
-fn simulate(check: &CheckRun, arguments: &str) -> Result<(), Problem> {
+fn simulate(check: &CheckRun, arguments: &str) -> Result<()> {
     simulate_in(check, DEFAULT_EDITION, arguments)
 }
 
-fn simulate_in(check: &CheckRun, edition: &str, arguments: &str) -> Result<(), Problem> {
+fn simulate_in(check: &CheckRun, edition: &str, arguments: &str) -> Result<()> {
     let json = target_directory().join("check.json");
     let results = run_lab_test(check, arguments, &[], &[("EDITION", edition)], &json)?;
     // Settings such as PCT change what a seed does.
@@ -98,7 +96,7 @@ fn simulate_in(check: &CheckRun, edition: &str, arguments: &str) -> Result<(), P
     if is_default { seed_hashes::compare(&results, edition) } else { Ok(()) }
 }
 
-fn test_in_real_time(check: &CheckRun, arguments: &str) -> Result<(), Problem> {
+fn test_in_real_time(check: &CheckRun, arguments: &str) -> Result<()> {
     let given = check.arguments;
     let jobs = given.jobs.map(|jobs| format!("--jobs={jobs}"));
     let runs = given.runs.map(|runs| format!("--runs={runs}"));
@@ -114,14 +112,14 @@ pub fn run_lab_test(
     options: &[String],
     variables: &[(&str, &str)],
     json: &Path,
-) -> Result<Results, Problem> {
+) -> Result<Results> {
     let mut lab = lab(&["test", "--first", "--advice=0"]);
     lab.envs(variables.iter().copied());
     run(lab.args(arguments.split(' ')).args(options).arg("--json").arg(json))?;
     let results = Results::read(&fs::read(json).map_err(about(json))?)?;
     // The runner repeats a run that fails on a busy machine. That would hide a rare failure.
     if let Some((test, _)) = results.all().find(|(_, run)| run.verdict == RunVerdict::Busy) {
-        return Err(Problem::Found(format!("{test} passed only when it ran again (BUSY above)")));
+        return Err(Error::found(format!("{test} passed only when it ran again (BUSY above)")));
     }
     check.add_passed(results.all().count());
     Ok(results)

@@ -2,15 +2,14 @@
 //! changed verdict, and no changed run of a seed.
 
 use super::{CheckRun, reference, seed_hashes, stored_reports, test_programs};
-use crate::problem::Problem;
 use crate::reached;
 use checks::tree::{Source, sources};
-use course::{TestRequest, edition};
+use course::{Result, TestRequest, edition};
 
 /// The number of removed lines that are shown for each file, and that of added ones.
 const SHOWN_LINES: usize = 10;
 
-pub fn rewrite_all(check: &CheckRun) -> Result<(), Problem> {
+pub fn rewrite_all(check: &CheckRun) -> Result<()> {
     let before = sources();
     let result = rewrite_each(check);
     let mut has_changed = false;
@@ -27,7 +26,7 @@ pub fn rewrite_all(check: &CheckRun) -> Result<(), Problem> {
     result
 }
 
-fn rewrite_each(check: &CheckRun) -> Result<(), Problem> {
+fn rewrite_each(check: &CheckRun) -> Result<()> {
     let request = TestRequest::from_environment().unwrap_or_default();
     if let Some((name, _)) = request.seed_affecting_variables().next() {
         return Err(format!("{name} changes what a seed does, so leave it unset").into());

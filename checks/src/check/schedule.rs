@@ -5,7 +5,7 @@
 
 use super::steps::{Job, Lane};
 use super::{Outcome, processes};
-use checks::tree::about;
+use course::{Result, about};
 use staff::parallel;
 use std::ffi::OsString;
 use std::fs::{self, File};
@@ -37,8 +37,8 @@ pub(super) fn run(
     mut waiting: Vec<Job>,
     words: &[OsString],
     budget: Option<Duration>,
-    mut on_finished: impl FnMut(&Finished) -> Result<(), String>,
-) -> Result<Vec<Finished>, String> {
+    mut on_finished: impl FnMut(&Finished) -> Result<()>,
+) -> Result<Vec<Finished>> {
     let checks = std::env::current_exe().map_err(|error| error.to_string())?;
     let at_once = MAX_STEPS_AT_ONCE.min(parallel::cores());
     let all = waiting.len();
@@ -91,7 +91,7 @@ struct Running {
 }
 
 impl Running {
-    fn start(job: Job, checks: &Path, words: &[OsString]) -> Result<Running, String> {
+    fn start(job: Job, checks: &Path, words: &[OsString]) -> Result<Running> {
         // The outcome of an earlier run must not count.
         let _ = fs::remove_file(job.outcome_file());
         let path = job.log_file();
@@ -141,7 +141,7 @@ impl Running {
             Outcome { problem: Some(problem.into()), ..Outcome::default() }
         });
         if let Some(problem) = &outcome.problem {
-            println!("{job} failed: {}", problem.message().lines().next().unwrap_or_default());
+            println!("{job} failed: {}", problem.message.lines().next().unwrap_or_default());
         }
         Finished { job, outcome, wall: began.elapsed(), cpu }
     }

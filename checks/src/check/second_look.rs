@@ -4,9 +4,8 @@
 use super::CheckRun;
 use super::learner_tree::{LearnerTree, edition_named, parts_of};
 use super::learners::after_step;
-use crate::problem::Problem;
 use crate::tested_part::TestedPart;
-use course::{Edition, Part};
+use course::{Edition, Error, Part, Result};
 use handout::solutions::Sources;
 use staff::zoo::plant::shorten_builds;
 
@@ -14,7 +13,7 @@ pub const PASSES: &str = "a correct solution passes";
 
 /// A follower that always truncates passes the graded tests, but not the second look. One that
 /// never truncates fails them, and the report names the same step.
-pub fn follow_findings(_: &CheckRun) -> Result<(), Problem> {
+pub fn follow_findings(_: &CheckRun) -> Result<()> {
     const STEP: &str = "a unit test of 2B, step 1 fails";
     let edition = edition_named("2023")?;
     let [election, part] = ["2A", "2B"].map(|name| edition.course.parts_named(name)[0]);
@@ -55,20 +54,20 @@ pub fn follow_findings(_: &CheckRun) -> Result<(), Problem> {
 }
 
 /// Returns the solution with another condition under which a follower keeps an entry.
-fn keeping_entries_if(condition: &str, solution: &Sources) -> Result<Sources, String> {
+fn keeping_entries_if(condition: &str, solution: &Sources) -> Result<Sources> {
     const LINE: &str = "if self.has(index, entry.term) {";
     let mut sources = solution.clone();
     let log = sources.entry("raft/src/log.rs".into()).or_default();
     if !log.contains(LINE) {
-        return Err(format!("raft/src/log.rs lacks the line `{LINE}`"));
+        return Err(format!("raft/src/log.rs lacks the line `{LINE}`").into());
     }
     *log = log.replacen(LINE, &format!("if {condition} {{"), 1);
     Ok(sources)
 }
 
 /// Tests each of an edition's own parts as soon as the learner has written it.
-pub fn spare_learner(check: &CheckRun) -> Result<(), Problem> {
-    let usage = || Problem::Usage(format!("unknown case {}", check.case));
+pub fn spare_learner(check: &CheckRun) -> Result<()> {
+    let usage = || Error::usage(format!("unknown case {}", check.case));
     let (edition, learner) = check.case.split_once('-').ok_or_else(usage)?;
     let edition = edition_named(edition)?;
     let mut tree = LearnerTree::new(edition, "")?;
@@ -85,20 +84,20 @@ pub fn spare_learner(check: &CheckRun) -> Result<(), Problem> {
     Ok(())
 }
 
-pub fn write_part(tree: &mut LearnerTree, learner: &str, part: &Part) -> Result<(), Problem> {
+pub fn write_part(tree: &mut LearnerTree, learner: &str, part: &Part) -> Result<()> {
     for step in 1..=part.steps().len() {
         tree.sources = after_step(&tree.sources, learner, part, step)?;
     }
     Ok(())
 }
 
-pub fn test(tree: &LearnerTree, edition: &Edition, part: &Part) -> Result<TestedPart, Problem> {
+pub fn test(tree: &LearnerTree, edition: &Edition, part: &Part) -> Result<TestedPart> {
     let mut files = tree.files();
     shorten_builds(&mut files);
     tree.work_tree.replace(&files)?;
     TestedPart::run(&tree.work_tree, edition, part, &["LC_ALL=C"])
 }
 
-pub fn require(holds: bool, claim: &str, output: &str) -> Result<(), Problem> {
-    if holds { Ok(()) } else { Err(Problem::Found(format!("expected that {claim}:\n{output}"))) }
+pub fn require(holds: bool, claim: &str, output: &str) -> Result<()> {
+    if holds { Ok(()) } else { Err(Error::found(format!("expected that {claim}:\n{output}"))) }
 }

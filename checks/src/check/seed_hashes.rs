@@ -1,10 +1,9 @@
 //! Checks that no seed changes its run by accident. Students and staff exchange seeds, so within a
 //! version each must keep its run.
 
-use crate::problem::Problem;
 use crate::reached;
 use checks::tree::{read_text, write_file};
-use course::{Edition, root};
+use course::{Edition, Error, Result, root};
 use handout::editions;
 use staff::results::Results;
 use std::collections::BTreeMap;
@@ -17,20 +16,20 @@ const HEADING: &str = "# The hash of seed 0 of each test. `make rewrite` adds th
 type Hashes = BTreeMap<String, String>;
 
 /// Compares the runs with seed 0 with the edition's hashes. A hunt has no hash.
-pub fn compare(results: &Results, edition: &str) -> Result<(), Problem> {
+pub fn compare(results: &Results, edition: &str) -> Result<()> {
     let first_runs = results.all_of_kit().filter(|(_, run)| run.seed == 0);
     let of_tests = first_runs.filter(|(test, _)| !test.starts_with("hunt_"));
     let found: Vec<_> = of_tests.map(|(test, run)| (test, run.hash())).collect();
-    Problem::of(&differences(&read(edition)?, &found))
+    Error::of(&differences(&read(edition)?, &found))
 }
 
 /// Returns the tests without a hash: new ones, and those whose run was changed on purpose.
-pub fn unrecorded_tests(edition: &Edition) -> Result<Vec<&str>, Problem> {
+pub fn unrecorded_tests(edition: &Edition) -> Result<Vec<&str>> {
     let recorded = read(edition.name())?;
     Ok(tests_of(edition).filter(|test| !recorded.contains_key(*test)).collect())
 }
 
-pub fn record_missing() -> Result<(), Problem> {
+pub fn record_missing() -> Result<()> {
     let mut text = HEADING.to_owned();
     for edition in editions::all()? {
         let mut hashes = read(edition.name())?;
@@ -53,7 +52,7 @@ fn tests_of(edition: &Edition) -> impl Iterator<Item = &str> {
     tests.map(|(_, test)| test.name.as_str())
 }
 
-fn read(edition: &str) -> Result<Hashes, String> {
+fn read(edition: &str) -> Result<Hashes> {
     Ok(hashes_in(&read_text(&root().join(FILE))?, edition))
 }
 

@@ -10,9 +10,8 @@ mod pages;
 
 use super::CheckRun;
 use super::programs::{build_artifacts, cargo, dependency_options, empty_folder, run};
-use crate::problem::Problem;
 use checks::tree::{read_text, write_file};
-use course::{CargoArtifact, root};
+use course::{CargoArtifact, Error, Result, root};
 use pages::{Api, ApiEntry};
 use std::env;
 use std::process::Command;
@@ -26,7 +25,7 @@ const COMPLETE_UP_TO_RUST: u32 = 95;
 /// The crates that are replaced as a whole. The library of each stand-in has the prefix `plain_`.
 const REPLACED_CRATES: [&str; 3] = ["crossbeam_channel", "parking_lot", "rand"];
 
-pub fn compare_with_originals(check: &CheckRun) -> Result<(), Problem> {
+pub fn compare_with_originals(check: &CheckRun) -> Result<()> {
     let (libraries, modules) = (build_libraries()?, replaced_modules()?);
     let original = document_api("", &modules, &libraries)?;
     let ours = document_api("plain_", &modules, &libraries)?;
@@ -45,7 +44,7 @@ pub fn compare_with_originals(check: &CheckRun) -> Result<(), Problem> {
         return Ok(());
     }
     println!("{}", lacking.join("\n"));
-    Err(Problem::Found(format!(
+    Err(Error::found(format!(
         "the stand-ins differ from the originals in {} places (see above); fix each of them, or \
          list it in {DIFFERENCES_PAGE}",
         lacking.len()
@@ -71,7 +70,7 @@ fn difference(original: &ApiEntry, ours: Option<&ApiEntry>) -> Option<String> {
 }
 
 /// Returns the modules that the stand-in for std defines. It re-exports all others.
-fn replaced_modules() -> Result<Vec<String>, Problem> {
+fn replaced_modules() -> Result<Vec<String>> {
     let source = read_text(&root().join("kit/plain/std/src/lib.rs"))?;
     // A hidden module serves the macros, and has no original.
     let source = source.replace("#[doc(hidden)]\npub mod", "mod");
@@ -80,7 +79,7 @@ fn replaced_modules() -> Result<Vec<String>, Problem> {
 }
 
 /// Compiles the stand-ins, which depend on the originals.
-fn build_libraries() -> Result<Vec<CargoArtifact>, Problem> {
+fn build_libraries() -> Result<Vec<CargoArtifact>> {
     let mut command = cargo(&["check", "--quiet"]);
     for name in REPLACED_CRATES.iter().chain(&["std"]) {
         command.arg(format!("--package=plain-{}", name.replace('_', "-")));
@@ -89,11 +88,7 @@ fn build_libraries() -> Result<Vec<CargoArtifact>, Problem> {
 }
 
 /// Documents the libraries whose names have this prefix, and reads their pages.
-fn document_api(
-    prefix: &str,
-    modules: &[String],
-    libraries: &[CargoArtifact],
-) -> Result<Api, Problem> {
+fn document_api(prefix: &str, modules: &[String], libraries: &[CargoArtifact]) -> Result<Api> {
     let folder = empty_folder(&format!("stand-ins/{prefix}docs"))?;
     let source = folder.join("probe.rs");
     write_file(&source, reexporting_source(prefix, modules))?;

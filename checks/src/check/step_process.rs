@@ -5,9 +5,8 @@ use super::steps::Job;
 use super::{CheckRun, Outcome, processes};
 use crate::capture;
 use crate::cli::Arguments;
-use crate::problem::{KIT_FAULT, Problem};
 use checks::tree::replace_file;
-use course::Course;
+use course::{Course, Error, Exit};
 use rustix::process::{Signal, getpid, kill_process_group, setsid};
 use staff::work_tree::target_directory;
 use std::sync::Mutex;
@@ -25,7 +24,7 @@ pub fn run(course: &Course, arguments: &Arguments, job: &Job) -> ! {
     let overdue = job.clone();
     thread::spawn(move || {
         thread::sleep(deadline);
-        let problem = Some(Problem::Found(describe_hang(&overdue, deadline)));
+        let problem = Some(Error::found(describe_hang(&overdue, deadline)));
         end(Some((&overdue, Outcome { problem, ..Outcome::default() })));
     });
     // Only the check holds this pipe open.
@@ -41,7 +40,7 @@ fn outcome_of(course: &Course, arguments: &Arguments, job: &Job) -> Outcome {
     let result = (job.step.run)(&check);
     let mut outcome = check.outcome.into_inner();
     let full_disk = || course::full_disk_message(&target_directory());
-    outcome.problem = result.err().map(|problem| full_disk().map_or(problem, Problem::from));
+    outcome.problem = result.err().map(|problem| full_disk().map_or(problem, Error::from));
     if outcome.lacks_tool && is_in_ci() {
         let things = outcome.not_checked.join(", ");
         let problem = format!("CI must check {things}, but a tool is missing (see above)");
@@ -83,5 +82,5 @@ fn end(outcome: Option<(&Job, Outcome)>) -> ! {
     processes::kill_started_by(process::id());
     // The group includes this process, and any program that the step has just started.
     let _ = kill_process_group(getpid(), Signal::KILL);
-    process::exit(KIT_FAULT.into())
+    process::exit(Exit::KitFault.code().into())
 }

@@ -6,8 +6,7 @@ pub use table::STEPS;
 
 use super::{CheckRun, logs_folder};
 use crate::cli::{Arguments, Command};
-use crate::problem::Problem;
-use course::Course;
+use course::{Course, Error, Result};
 use std::fmt;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -34,8 +33,8 @@ pub enum Lane {
     Alone,
 }
 
-type Run = fn(&CheckRun) -> Result<(), Problem>;
-type Cases = fn(&Course) -> Result<Vec<String>, Problem>;
+type Run = fn(&CheckRun) -> Result<()>;
+type Cases = fn(&Course) -> Result<Vec<String>>;
 
 pub struct Step {
     pub name: &'static str,
@@ -121,7 +120,7 @@ impl fmt::Display for Job {
 }
 
 /// Returns the jobs of a command. `FULL=1` adds those of the sweep.
-pub fn select(course: &Course, arguments: &Arguments) -> Result<Vec<Job>, Problem> {
+pub fn select(course: &Course, arguments: &Arguments) -> Result<Vec<Job>> {
     let Arguments { command, full, ref names, .. } = *arguments;
     if names.is_empty() {
         let is_added = |step: &Step| command == Command::CheckAll || step.name == "handouts";
@@ -150,13 +149,13 @@ pub fn select(course: &Course, arguments: &Arguments) -> Result<Vec<Job>, Proble
 }
 
 /// Returns the job with this name. The error lists all steps, or similar cases.
-pub fn job_named(course: &Course, name: &str) -> Result<Job, Problem> {
+pub fn job_named(course: &Course, name: &str) -> Result<Job> {
     let (step_name, case) = name.split_once(':').unwrap_or((name, ""));
     let Some(step) = STEPS.iter().find(|step| step.name == step_name) else {
         let mut all: Vec<&str> = STEPS.iter().map(|step| step.name).collect();
         all.sort();
         all.dedup();
-        return Err(Problem::Usage(format!(
+        return Err(Error::usage(format!(
             "unknown check {name}; name {GATE}, {NIGHTLY}, or some of {}",
             all.join(", ")
         )));
@@ -169,11 +168,11 @@ pub fn job_named(course: &Course, name: &str) -> Result<Job, Problem> {
         let mut all: Vec<String> = jobs.iter().map(Job::to_string).collect();
         all.sort_by_key(|known| strsim::osa_distance(name, known));
         all.truncate(3);
-        Problem::Usage(format!("unknown case {name}; did you mean {}?", all.join(", ")))
+        Error::usage(format!("unknown case {name}; did you mean {}?", all.join(", ")))
     })
 }
 
-fn jobs_of(course: &Course, is_wanted: impl Fn(&Step) -> bool) -> Result<Vec<Job>, Problem> {
+fn jobs_of(course: &Course, is_wanted: impl Fn(&Step) -> bool) -> Result<Vec<Job>> {
     let mut jobs = Vec::new();
     for step in STEPS.iter().filter(|step| is_wanted(step)) {
         jobs.extend((step.cases)(course)?.into_iter().map(|case| Job { step, case }));

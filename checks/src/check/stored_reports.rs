@@ -3,11 +3,10 @@
 use super::learners::patched;
 use super::{CheckRun, trees};
 use crate::places;
-use crate::problem::Problem;
 use checks::reports::excerpt::{begins_entry, has_label};
 use checks::reports::{self, REWRITE, StoredReport};
 use checks::tree::{read_text, replace_file, root, sources};
-use course::{Course, Edition};
+use course::{Course, Edition, Error, Result};
 use handout::editions;
 use handout::solutions::Sources;
 use handout::tree::Tree;
@@ -25,13 +24,13 @@ const NOISY_WORDS: [&str; 5] =
     [" s of CPU", " scenarios of ", " tests done, ", " seeds done, ", "note: shrunk from "];
 
 /// Checks that each command still prints its stored report. Tidy compares the samples with these.
-pub(super) fn compare(check: &CheckRun) -> Result<(), Problem> {
+pub(super) fn compare(check: &CheckRun) -> Result<()> {
     let stored = reports::read_all()?;
     for (old, new) in stored.iter().zip(repeat(check.course, &stored)?) {
         if let Some(difference) = first_difference(&old.output, &new.output) {
             let path = old.path();
             let advice = format!("if the change is intended, run `{REWRITE}`");
-            return Err(Problem::Found(format!("{}: {difference}\n{advice}", path.display())));
+            return Err(Error::found(format!("{}: {difference}\n{advice}", path.display())));
         }
     }
     check.add_passed(stored.len());
@@ -39,12 +38,12 @@ pub(super) fn compare(check: &CheckRun) -> Result<(), Problem> {
 }
 
 /// Rewrites the stored reports, whatever has changed.
-pub(super) fn rewrite(check: &CheckRun) -> Result<(), Problem> {
+pub(super) fn rewrite(check: &CheckRun) -> Result<()> {
     write(&repeat(check.course, &reports::read_all()?)?)
 }
 
 /// Rewrites the stored reports, except those whose verdict has changed. These are an error.
-pub(super) fn rewrite_same_verdicts(check: &CheckRun) -> Result<(), Problem> {
+pub(super) fn rewrite_same_verdicts(check: &CheckRun) -> Result<()> {
     let stored = reports::read_all()?;
     let mut reports = repeat(check.course, &stored)?;
     let mut changed = Vec::new();
@@ -61,7 +60,7 @@ pub(super) fn rewrite_same_verdicts(check: &CheckRun) -> Result<(), Problem> {
         }
     }
     write(&reports)?;
-    Problem::of(&changed)
+    Error::of(&changed)
 }
 
 /// Returns the lines that say whether a command has passed, and what it has found. Only the label
@@ -92,12 +91,12 @@ fn verdict(output: &str) -> Vec<&str> {
 }
 
 /// Writes the reports, and then the samples in all pages.
-fn write(reports: &[StoredReport]) -> Result<(), Problem> {
+fn write(reports: &[StoredReport]) -> Result<()> {
     for report in reports {
         replace_file(&root().join(report.path()), report.text())?;
     }
     for page in sources().iter().filter(|source| source.is("md")) {
-        let text = reports::with_samples(page, reports).map_err(Problem::Found)?;
+        let text = reports::with_samples(page, reports).map_err(Error::found)?;
         if text != page.text {
             replace_file(&root().join(&page.path), text)?;
             println!("{} has changed: does its text still fit the samples?", page.path.display());
@@ -107,7 +106,7 @@ fn write(reports: &[StoredReport]) -> Result<(), Problem> {
 }
 
 /// Returns the reports with the output that their commands print now.
-fn repeat(course: &Course, stored: &[StoredReport]) -> Result<Vec<StoredReport>, Problem> {
+fn repeat(course: &Course, stored: &[StoredReport]) -> Result<Vec<StoredReport>> {
     let zoo = Zoo::read(course)?;
     let planter = places::planter(course)?;
     let mut repeated = Vec::new();
@@ -127,20 +126,20 @@ fn repeat(course: &Course, stored: &[StoredReport]) -> Result<Vec<StoredReport>,
     Ok(repeated)
 }
 
-fn patches<'z>(zoo: &'z Zoo, report: &StoredReport) -> Result<Vec<&'z Patch>, String> {
+fn patches<'z>(zoo: &'z Zoo, report: &StoredReport) -> Result<Vec<&'z Patch>> {
     let Some(name) = &report.bug else { return Ok(Vec::new()) };
     let unknown = || format!("{}: the zoo has no bug {name}", report.path().display());
     let bug = zoo.find(Kind::Bug, name).ok_or_else(unknown)?;
     Ok(zoo.stack(bug, bug.bases.first().and_then(Option::as_deref)))
 }
 
-fn plant_in_handout(patches: &[&Patch], planter: &Planter) -> Result<WorkTree, String> {
+fn plant_in_handout(patches: &[&Patch], planter: &Planter) -> Result<WorkTree> {
     let tree = planter.tree_with_assertions(patches)?;
     planter.make(&without_counter(tree, planter.sources(patches)?))
 }
 
 /// A planter knows only the edition of this process, but a copy of this tree runs any edition.
-fn plant_in_clone(name: &str, bug: Option<&str>) -> Result<WorkTree, Problem> {
+fn plant_in_clone(name: &str, bug: Option<&str>) -> Result<WorkTree> {
     let edition = Edition::all(&root())?.into_iter().find(|edition| edition.name() == name);
     let edition =
         edition.ok_or_else(|| format!("a stored report has the unknown edition {name}"))?;
@@ -161,7 +160,7 @@ fn plant_in_clone(name: &str, bug: Option<&str>) -> Result<WorkTree, Problem> {
     Ok(work_tree)
 }
 
-fn run(report: &StoredReport, work_tree: &WorkTree) -> Result<String, String> {
+fn run(report: &StoredReport, work_tree: &WorkTree) -> Result<String> {
     // The runner's advice depends on the earlier runs that it remembers.
     remove(&work_tree.build.join("lab"))?;
     remove(&work_tree.build.join("editions"))?;
@@ -181,7 +180,8 @@ fn run(report: &StoredReport, work_tree: &WorkTree) -> Result<String, String> {
         return Ok(printed.replace(&*work_tree.build.to_string_lossy(), "target"));
     }
     let errors = String::from_utf8_lossy(&output.stderr);
-    Err(format!("{}: the command must print {label}:\n{printed}{errors}", report.path().display()))
+    Err(format!("{}: the command must print {label}:\n{printed}{errors}", report.path().display())
+        .into())
 }
 
 /// Returns the label that shows that the command has worked: a verdict, or the heading of a log.

@@ -1,8 +1,7 @@
 //! The end of a check: the time of each step, and the verdict.
 
 use super::schedule::Finished;
-use crate::problem::Problem;
-use course::root;
+use course::{Error, Exit, Result, root};
 use std::time::Duration;
 
 pub(super) fn table(finished: &[Finished], wall: Duration) -> String {
@@ -31,23 +30,23 @@ fn over_budget(Finished { job, cpu, .. }: &Finished) -> Option<String> {
 }
 
 /// Prints the problem of each step that has failed. Returns the last line of the check.
-pub(super) fn verdict(finished: &[Finished], wall: Duration) -> Result<String, Problem> {
+pub(super) fn verdict(finished: &[Finished], wall: Duration) -> Result<String> {
     let mut failed = Vec::new();
     let mut is_tree_wrong = false;
     for Finished { job, outcome, .. } in finished {
         let Some(problem) = &outcome.problem else { continue };
         let log = job.log_file();
         let log = log.strip_prefix(root()).unwrap_or(&log).display();
-        println!("{job}: {}\n  log: {log}\n", problem.message());
+        println!("{job}: {}\n  log: {log}\n", problem.message);
         failed.push(job.to_string());
-        is_tree_wrong |= matches!(problem, Problem::Found(_));
+        is_tree_wrong |= problem.exit == Exit::Failed;
     }
     let totals = totals(finished, finished.len() - failed.len(), wall);
     if failed.is_empty() {
         return Ok(totals);
     }
     let line = format!("{totals}; `make check STEPS=\"{}\"` repeats what failed", failed.join(" "));
-    Err(if is_tree_wrong { Problem::Found(line) } else { Problem::NotChecked(line) })
+    Err(if is_tree_wrong { Error::found(line) } else { Error::kit_fault(line) })
 }
 
 fn totals(finished: &[Finished], passed: usize, wall: Duration) -> String {

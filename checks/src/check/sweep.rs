@@ -7,7 +7,8 @@
 use super::schedule::{self, Finished};
 use super::steps::Job;
 use crate::cli::Arguments;
-use checks::tree::{about, read_text, replace_file};
+use checks::tree::{read_text, replace_file};
+use course::{Result, about};
 use serde::{Deserialize, Serialize};
 use staff::work_tree::target_directory;
 use std::collections::{BTreeMap, BTreeSet};
@@ -28,7 +29,7 @@ pub(super) fn run(
     jobs: Vec<Job>,
     words: &[OsString],
     arguments: &Arguments,
-) -> Result<Vec<Finished>, String> {
+) -> Result<Vec<Finished>> {
     let file = target_directory().join(POSITION_FILE);
     let mut round = Round::read(&file)?;
     let names: BTreeSet<String> = jobs.iter().map(Job::to_string).collect();
@@ -54,13 +55,13 @@ pub(super) fn run(
 }
 
 impl Round {
-    fn read(file: &Path) -> Result<Round, String> {
+    fn read(file: &Path) -> Result<Round> {
         if !file.exists() {
             return Ok(Round::default());
         }
-        serde_json::from_str(&read_text(file)?).map_err(|error| {
+        Ok(serde_json::from_str(&read_text(file)?).map_err(|error| {
             format!("{} is damaged ({error}): delete it to begin a round", file.display())
-        })
+        })?)
     }
 
     fn add(&mut self, step: &Finished) {

@@ -9,10 +9,9 @@ pub mod wine;
 use super::programs::{expect, run};
 use super::trees::files_of;
 use super::{CheckRun, seed_hashes};
-use crate::problem::Problem;
 use checks::tools::answer;
-use checks::tree::{about, read_text};
-use course::{Edition, Make, root};
+use checks::tree::read_text;
+use course::{Edition, Error, Make, Result, about, root};
 use handout::build;
 use staff::results::Results;
 use staff::work_tree::target_directory;
@@ -43,7 +42,7 @@ const FAULTS: [(&str, [&str; 2]); 4] = [
 /// Returns the runner of another system, with make's words.
 type Runner<'r> = &'r dyn Fn(&str) -> Command;
 
-pub fn lint_other_targets(check: &CheckRun) -> Result<(), Problem> {
+pub fn lint_other_targets(check: &CheckRun) -> Result<()> {
     if !install_targets(check)? {
         return Ok(());
     }
@@ -61,7 +60,7 @@ fn script(name: &str) -> PathBuf {
 }
 
 /// Returns whether the tools with this name are there.
-fn install(check: &CheckRun, name: &str) -> Result<bool, Problem> {
+fn install(check: &CheckRun, name: &str) -> Result<bool> {
     let folder = tools();
     fs::create_dir_all(&folder).map_err(about(&folder))?;
     let is_there = run(Command::new(script("install.sh")).arg(name).current_dir(folder)).is_ok();
@@ -71,7 +70,7 @@ fn install(check: &CheckRun, name: &str) -> Result<bool, Problem> {
     Ok(is_there)
 }
 
-fn install_targets(check: &CheckRun) -> Result<bool, Problem> {
+fn install_targets(check: &CheckRun) -> Result<bool> {
     let has_micromamba = answer(Command::new("micromamba").arg("--version")).is_some();
     let mut rustup = Command::new("rustup");
     rustup.args(["target", "add", ARM, MACOS, WINDOWS]);
@@ -98,7 +97,7 @@ fn cross_cargo(tree: &Path, words: &str) -> Command {
 }
 
 /// Copies this tree, with a change to its Rust sources. The copy keeps its earlier build.
-fn copy_of_kit(name: &str, change: impl Fn(&Path, String) -> String) -> Result<PathBuf, Problem> {
+fn copy_of_kit(name: &str, change: impl Fn(&Path, String) -> String) -> Result<PathBuf> {
     let mut files = files_of(root())?;
     for (path, bytes) in &mut files {
         if path.extension().is_some_and(|it| it == "rs") {
@@ -125,7 +124,7 @@ fn with_faults(path: &Path, source: String) -> String {
     source.replace(BEFORE_FAULTS, &call) + include_str!("../../systems/faults.txt")
 }
 
-fn check_faults(lab: Runner) -> Result<(), Problem> {
+fn check_faults(lab: Runner) -> Result<()> {
     for (fault, names) in FAULTS {
         for (mode, name) in ["sim", "os"].into_iter().zip(names) {
             let mut test = lab(&format!("test TEST=initial_election_2a SEED=0 MODE={mode}"));
@@ -136,17 +135,12 @@ fn check_faults(lab: Runner) -> Result<(), Problem> {
 }
 
 /// Simulates seed 0 of these tests. Each must have the hash that Linux x86-64 has recorded.
-fn check_hashes(
-    lab: Runner,
-    tree: &Path,
-    edition: &Edition,
-    tests: &[&str],
-) -> Result<usize, Problem> {
+fn check_hashes(lab: Runner, tree: &Path, edition: &Edition, tests: &[&str]) -> Result<usize> {
     let mut test = lab(&format!("test SEEDS=1 OPTIMIZED=0 JSON=seeds.json{}", edition.setting()));
     run(test.env("TEST", tests.join(" ")))?;
     let results = Results::read(read_text(&tree.join("seeds.json"))?.as_bytes())?;
     if let Some(test) = tests.iter().find(|test| results.runs(test).is_empty()) {
-        return Err(Problem::Found(format!("{test} has not run")));
+        return Err(Error::found(format!("{test} has not run")));
     }
     seed_hashes::compare(&results, edition.name())?;
     println!("{} tests of {} have the recorded hashes", tests.len(), edition.name());

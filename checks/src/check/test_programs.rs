@@ -7,9 +7,8 @@ use super::programs::{
     build_artifacts, cannot_start, cargo, count_passed, require_component, require_git, run,
 };
 use super::{CheckRun, reference};
-use crate::problem::Problem;
 use checks::tools;
-use course::{CargoArtifact, Make, Supervisor};
+use course::{CargoArtifact, Error, Make, Result, Supervisor};
 use handout::editions;
 use staff::parallel;
 use std::cmp::Reverse;
@@ -52,7 +51,7 @@ enum Group {
 }
 
 impl Group {
-    fn of(program: &CargoArtifact) -> Result<Group, String> {
+    fn of(program: &CargoArtifact) -> Result<Group> {
         let package = program.directory.file_name().unwrap_or_default().to_string_lossy();
         let is_selected = if program.is_integration_test {
             CORE_PROGRAMS.contains(&program.name.as_str())
@@ -69,19 +68,19 @@ impl Group {
     }
 }
 
-fn core_packages() -> Result<BTreeSet<&'static str>, String> {
+fn core_packages() -> Result<BTreeSet<&'static str>> {
     let solutions = editions::all()?.iter().flat_map(|edition| edition.outline.crate_names());
     Ok(solutions.chain(CORE_PACKAGES).collect())
 }
 
-pub fn run_unit_tests(check: &CheckRun) -> Result<(), Problem> {
+pub fn run_unit_tests(check: &CheckRun) -> Result<()> {
     let packages = core_packages()?.into_iter().map(|name| format!("--package={name}"));
     let mut build = cargo_test(check, &["--lib", "--bin=lab"]);
     build.args(packages).args(CORE_PROGRAMS.map(|name| format!("--test={name}")));
     run_all(check, of_group(Group::Core, build_test_programs(&mut build)?)?)
 }
 
-pub fn run_tree_tests(check: &CheckRun) -> Result<(), Problem> {
+pub fn run_tree_tests(check: &CheckRun) -> Result<()> {
     // The tests of handouts and of the zoo use these tools.
     require_component("rustfmt", "fmt")?;
     require_git()?;
@@ -89,18 +88,18 @@ pub fn run_tree_tests(check: &CheckRun) -> Result<(), Problem> {
 }
 
 /// Runs the remaining test programs, and the examples in the documentation of all crates.
-pub fn run_library_tests(check: &CheckRun) -> Result<(), Problem> {
+pub fn run_library_tests(check: &CheckRun) -> Result<()> {
     let examples = cargo_test(check, &["--workspace", "--quiet", "--doc"]);
     let programs = of_group(Group::Libraries, build_all_test_programs(check)?)?;
     run_all(check, iter::once(("doc tests".to_owned(), examples)).chain(programs).collect())
 }
 
 /// Built alone, some packages would get other features, and be compiled again.
-fn build_all_test_programs(check: &CheckRun) -> Result<Vec<CargoArtifact>, Problem> {
+fn build_all_test_programs(check: &CheckRun) -> Result<Vec<CargoArtifact>> {
     build_test_programs(&mut cargo_test(check, &["--workspace", "--tests"]))
 }
 
-fn of_group(group: Group, built: Vec<CargoArtifact>) -> Result<Vec<(String, Command)>, String> {
+fn of_group(group: Group, built: Vec<CargoArtifact>) -> Result<Vec<(String, Command)>> {
     let mut programs = Vec::new();
     for program in built {
         if Group::of(&program)? == group {
@@ -111,26 +110,26 @@ fn of_group(group: Group, built: Vec<CargoArtifact>) -> Result<Vec<(String, Comm
 }
 
 /// Runs the test programs of the workspace that these options select.
-fn run_selected(check: &CheckRun, what: &[&str]) -> Result<(), Problem> {
+fn run_selected(check: &CheckRun, what: &[&str]) -> Result<()> {
     let built = build_test_programs(cargo_test(check, what).arg("--workspace"))?;
     run_all(check, built.into_iter().filter_map(named_command).collect())
 }
 
 /// Leaves out most programs in `tests` folders, because they take longer.
-pub fn run_quick_tests(check: &CheckRun) -> Result<(), Problem> {
+pub fn run_quick_tests(check: &CheckRun) -> Result<()> {
     run_selected(check, &["--lib", "--bin=lab", "--bin=checks", "--test=tidy"])?;
     reference::simulate_few_seeds(check)
 }
 
 /// Rewrites each program's `effects.txt`, which lists what every setting does to every command.
-pub fn rewrite_effects(check: &CheckRun) -> Result<(), Problem> {
+pub fn rewrite_effects(check: &CheckRun) -> Result<()> {
     let programs = ["--package=lab", "--package=staff", "--package=checks", "--lib", "--bins"];
     let mut tests = cargo_test(check, &programs);
     Make::clear(tests.args(["--quiet", "every_setting_has_its_recorded_effect"]));
     run(tests.env("REWRITE_EFFECTS", "1"))
 }
 
-pub fn run_browser_tests(check: &CheckRun) -> Result<(), Problem> {
+pub fn run_browser_tests(check: &CheckRun) -> Result<()> {
     if tools::find_browser().is_none() {
         check.skip("the picture in a browser", "install Chromium or Chrome");
     }
@@ -138,7 +137,7 @@ pub fn run_browser_tests(check: &CheckRun) -> Result<(), Problem> {
     run_selected(check, &["--test=picture"])
 }
 
-pub fn run_editor_tests(check: &CheckRun) -> Result<(), Problem> {
+pub fn run_editor_tests(check: &CheckRun) -> Result<()> {
     if !tools::has_rust_analyzer() {
         check.skip("the editor", "run `rustup component add rust-analyzer rust-src`");
         return Ok(());
@@ -153,17 +152,17 @@ fn cargo_test(check: &CheckRun, what: &[&str]) -> Command {
 }
 
 /// Runs test programs. The error names each one that has failed.
-fn run_all(check: &CheckRun, programs: Vec<(String, Command)>) -> Result<(), Problem> {
+fn run_all(check: &CheckRun, programs: Vec<(String, Command)>) -> Result<()> {
     let counts = parallel::map(programs, parallel::cores(), |(name, command)| {
         run_test_program(&name, command, TIME_LIMIT)
     });
     check.add_passed(counts.iter().flatten().sum());
     let failures = counts.into_iter().filter_map(Result::err);
-    failures.reduce(|all, next| all.and("; ").and(next.message())).map_or(Ok(()), Err)
+    failures.reduce(|all, next| all.and("; ").and(&next.message)).map_or(Ok(()), Err)
 }
 
 /// Builds test programs. Returns each one that is not graded.
-fn build_test_programs(cargo: &mut Command) -> Result<Vec<CargoArtifact>, Problem> {
+fn build_test_programs(cargo: &mut Command) -> Result<Vec<CargoArtifact>> {
     let mut built = build_artifacts(cargo.arg("--no-run"))?;
     let parts = editions::all()?.iter().flat_map(|edition| &edition.course.parts);
     built.retain(|it| parts.clone().all(|part| part.binary != it.name));
@@ -184,7 +183,7 @@ fn named_command(artifact: CargoArtifact) -> Option<(String, Command)> {
 
 /// Runs tests, and returns their number. Prints one line, or all their output if they fail or hang.
 /// That output names each test that has been running for a minute.
-fn run_test_program(name: &str, command: Command, limit: Duration) -> Result<usize, Problem> {
+fn run_test_program(name: &str, command: Command, limit: Duration) -> Result<usize> {
     let cannot_start = cannot_start(&command);
     let ran = Supervisor::with_watchdog().run(command, limit).map_err(cannot_start)?;
     let (exit, output) = ran.expect("nobody stops this supervisor");
@@ -194,7 +193,7 @@ fn run_test_program(name: &str, command: Command, limit: Duration) -> Result<usi
             Some(_) => format!("did not end within {} s", limit.as_secs()),
             None => String::from("failed"),
         };
-        return Err(Problem::Found(format!("the tests of {name} {what} (see above)")));
+        return Err(Error::found(format!("the tests of {name} {what} (see above)")));
     }
     let count = count_passed(&output).unwrap_or(0);
     if count > 0 {

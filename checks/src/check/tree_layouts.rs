@@ -4,9 +4,8 @@
 use super::CheckRun;
 use super::grading::require_text;
 use super::programs::{empty_folder, expect, run};
-use crate::problem::Problem;
-use checks::tree::{about, read_text, write_file, write_script};
-use course::{Make, cargo, root};
+use checks::tree::{read_text, write_file, write_script};
+use course::{Error, Make, Result, about, cargo, root};
 use handout::{Vendor, build, tree};
 use staff::work_tree::{remove, target_directory};
 use std::os::unix::fs::symlink;
@@ -39,7 +38,7 @@ const RELEASE: [(&str, &str); 3] = [
     (Vendor::CONFIGURATION, "\n[term]\nhyperlinks = false\n"),
 ];
 
-pub fn check_all_layouts(_: &CheckRun) -> Result<(), Problem> {
+pub fn check_all_layouts(_: &CheckRun) -> Result<()> {
     run(cargo().args(["build", "--package=handout", "--package=staff"]).current_dir(root()))?;
     // The programs build in the target directory that contains them. All layouts share it.
     let builds = empty_folder("tmp/tree-layouts/builds")?;
@@ -64,7 +63,7 @@ struct Place<'p> {
 }
 
 impl Place<'_> {
-    fn check(&self) -> Result<(), Problem> {
+    fn check(&self) -> Result<()> {
         self.make_clone()?;
         self.make("learn", &[("DIR", "../tree"), ("THROUGH", "2A")], "Your workspace is ready")?;
         self.make("handout", &[("DIR", "../class"), ("GIT", "1")], " files")?;
@@ -82,7 +81,7 @@ impl Place<'_> {
         let report =
             self.make("upgrade", &[("DIR", "../tree")], "merged     .cargo/config.toml")?;
         if report.contains("stays old") {
-            return Err(Problem::Found(format!("something stays old:\n{report}")));
+            return Err(Error::found(format!("something stays old:\n{report}")));
         }
         for (path, text) in OWN_CHANGES.into_iter().chain(RELEASE) {
             require_text(path, &read_text(&self.folder.join("tree").join(path))?, text)?;
@@ -92,7 +91,7 @@ impl Place<'_> {
     }
 
     /// Copies the files that Git would have after a commit of all changes.
-    fn make_clone(&self) -> Result<(), Problem> {
+    fn make_clone(&self) -> Result<()> {
         let mut list = Command::new("git");
         list.args(["ls-files", "-z", "--cached", "--others", "--exclude-standard"]);
         let listed = build::output(list.current_dir(root()))?.stdout;
@@ -115,7 +114,7 @@ impl Place<'_> {
         }
     }
 
-    fn commit(&self, folder: &str) -> Result<(), Problem> {
+    fn commit(&self, folder: &str) -> Result<()> {
         let author = ["-c", "user.name=ada", "-c", "user.email=ada@example.org"];
         for words in
             [&["init", "--quiet"][..], &["add", "--all"], &["commit", "--quiet", "-m", "Begin"]]
@@ -125,7 +124,7 @@ impl Place<'_> {
         Ok(())
     }
 
-    fn append(&self, folder: &str, changes: &[(&str, &str)]) -> Result<(), Problem> {
+    fn append(&self, folder: &str, changes: &[(&str, &str)]) -> Result<()> {
         for (path, text) in changes {
             let file = self.folder.join(folder).join(path);
             write_file(&file, read_text(&file)? + text)?;
@@ -149,18 +148,13 @@ impl Place<'_> {
     }
 
     /// Runs a target of make in the clone, as the Makefile passes it on.
-    fn make(
-        &self,
-        target: &str,
-        settings: &[(&str, &str)],
-        words: &str,
-    ) -> Result<String, Problem> {
+    fn make(&self, target: &str, settings: &[(&str, &str)], words: &str) -> Result<String> {
         let mut handout = self.command(&self.builds.join("debug/handout"), "clone");
         handout.args(["make", target]).args(settings.iter().map(|(name, _)| name));
         expect(handout.envs(settings.iter().copied()), true, words)
     }
 
-    fn grade(&self) -> Result<(), Problem> {
+    fn grade(&self) -> Result<()> {
         write_file(&self.folder.join("grade.toml"), "parts = [\"2A\"]\nseeds = \"0..1\"\n")?;
         let mut staff = self.command(&self.builds.join("debug/staff"), "clone");
         staff.args(["grade", "--rules=../grade.toml", "--out=../grades", "../tree"]);

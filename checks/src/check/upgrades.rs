@@ -4,9 +4,8 @@
 use super::CheckRun;
 use super::programs::{empty_folder, expect, run};
 use crate::places;
-use crate::problem::Problem;
 use checks::tree::{files_below, read_text, write_file};
-use course::{Course, Make, root};
+use course::{Course, Error, Make, Result, root};
 use handout::tree::{self, Tree};
 use staff::work_tree::target_directory;
 use std::path::{Path, PathBuf};
@@ -38,11 +37,11 @@ const CHANGED: [(&str, &str); 4] = [
     ("tests/course.toml", ".before-upgrade/1"),
 ];
 
-pub fn all_releases(_: &Course) -> Result<Vec<String>, Problem> {
+pub fn all_releases(_: &Course) -> Result<Vec<String>> {
     Ok(RELEASES.iter().map(|(commit, edition)| format!("{commit}-{edition}")).collect())
 }
 
-pub fn upgrade_handouts(check: &CheckRun) -> Result<(), Problem> {
+pub fn upgrade_handouts(check: &CheckRun) -> Result<()> {
     let release = empty_folder("tmp/upgrade/release")?;
     run(Command::new("git").args(["clone", "--quiet"]).arg(root()).arg(&release))?;
     let (commit, edition) = check.case.split_once('-').expect("a case of `all_releases`");
@@ -62,7 +61,7 @@ fn make(place: &Path, words: &[&str], edition: &str, directory: &Path) -> Comman
     make
 }
 
-fn hand_out(place: &Path, name: &str, edition: &str, words: &[&str]) -> Result<PathBuf, Problem> {
+fn hand_out(place: &Path, name: &str, edition: &str, words: &[&str]) -> Result<PathBuf> {
     let handout = empty_folder(&format!("tmp/upgrade/{name}"))?;
     run(make(place, &["handout"], edition, &handout).args(words))?;
     // A course makes all its handouts in one clone, which a handout knows by the hash of its path.
@@ -79,17 +78,17 @@ fn own_line(path: &str) -> String {
     format!("{comment} The student's own line.\n")
 }
 
-fn edit(tree: &Path, path: &str) -> Result<(), String> {
+fn edit(tree: &Path, path: &str) -> Result<()> {
     let file = tree.join(path);
     write_file(&file, read_text(&file).unwrap_or_default() + &own_line(path))
 }
 
-fn read(folder: &Path) -> Result<Tree, String> {
+fn read(folder: &Path) -> Result<Tree> {
     tree::read(folder, files_below(folder, Path::is_dir, |_| false)?)
 }
 
 /// A student has begun Raft in a handout with a given part, and has changed files of the kit.
-fn upgrade_from_clone(release: &Path, edition: &str) -> Result<(), Problem> {
+fn upgrade_from_clone(release: &Path, edition: &str) -> Result<()> {
     let handout = hand_out(release, "handout", edition, &["THROUGH=2A"])?;
     let source = |tree: &Path| read_text(&tree.join("kit/course/src/lib.rs"));
     let expected = match source(release)? == source(root())? {
@@ -102,13 +101,13 @@ fn upgrade_from_clone(release: &Path, edition: &str) -> Result<(), Problem> {
     let upgrade = || make(root(), &["upgrade"], edition, &handout);
     let report = expect(&mut upgrade(), true, expected)?;
     if expect(&mut upgrade(), true, "version")?.contains("is now at") {
-        return Err(Problem::Found(String::from("a second upgrade has changed the tree")));
+        return Err(Error::found("a second upgrade has changed the tree"));
     }
     for (path, place) in CHANGED {
         let is_kept = report.contains(&format!("{path}: only you have changed it"));
         let place = if is_kept { "" } else { place };
         if !read_text(&handout.join(place).join(path))?.contains(&own_line(path)) {
-            return Err(Problem::Found(format!("the change of {path} is lost")));
+            return Err(Error::found(format!("the change of {path} is lost")));
         }
     }
     let work_tree = places::for_handout()?;
@@ -120,7 +119,7 @@ fn upgrade_from_clone(release: &Path, edition: &str) -> Result<(), Problem> {
 
 /// A class has handouts without Git, in which nothing was begun. The newer handout must recognize
 /// each skeleton, and replace it with its own.
-fn upgrade_from_handout(release: &Path, edition: &str) -> Result<(), Problem> {
+fn upgrade_from_handout(release: &Path, edition: &str) -> Result<()> {
     for style in ["BARE=0", "BARE=1"] {
         let older = hand_out(release, "older", edition, &[style])?;
         let newer = hand_out(root(), "newer", edition, &[style])?;
@@ -131,7 +130,7 @@ fn upgrade_from_handout(release: &Path, edition: &str) -> Result<(), Problem> {
         upgrade.env("CARGO_TARGET_DIR", target_directory().join("tmp/upgrade/build"));
         let said = expect(&mut upgrade, true, "is now at version")?;
         if said.contains("stays old") {
-            return Err(Problem::Found(format!("with {style}, something stays old:\n{said}")));
+            return Err(Error::found(format!("with {style}, something stays old:\n{said}")));
         }
         let found = read(&older)?;
         let is_alike = |path: &PathBuf| {
@@ -140,7 +139,7 @@ fn upgrade_from_handout(release: &Path, edition: &str) -> Result<(), Problem> {
         };
         if let Some(path) = expected.keys().find(|path| !is_alike(path)) {
             let path = path.display();
-            return Err(Problem::Found(format!("with {style}, {path} is not the newer one")));
+            return Err(Error::found(format!("with {style}, {path} is not the newer one")));
         }
     }
     Ok(())

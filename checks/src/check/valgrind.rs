@@ -5,10 +5,8 @@
 
 use super::CheckRun;
 use super::programs::{build_artifacts, cargo, count_passed, empty_folder, list_tests, output};
-use crate::problem::Problem;
 use checks::tools::answer;
-use checks::tree::about;
-use course::Make;
+use course::{Error, Make, Result, about};
 use staff::parallel;
 use std::collections::BTreeSet;
 use std::fs;
@@ -63,7 +61,7 @@ const VALGRIND_OPTIONS: [&str; 5] = [
     "--fair-sched=yes",
 ];
 
-pub fn under_valgrind(check: &CheckRun) -> Result<(), Problem> {
+pub fn under_valgrind(check: &CheckRun) -> Result<()> {
     if answer(Command::new("valgrind").arg("--version")).is_none() {
         check.skip("labrt's use of memory", "install valgrind");
         return Ok(());
@@ -86,7 +84,7 @@ struct TestProgram {
     tests: BTreeSet<String>,
 }
 
-fn build_test_programs() -> Result<Vec<TestProgram>, Problem> {
+fn build_test_programs() -> Result<Vec<TestProgram>> {
     let built = build_artifacts(&mut cargo(&["test", "--package=labrt", "--tests", "--no-run"]))?;
     let programs = built.into_iter().filter_map(|it| Some((it.name, it.test_program?)));
     programs
@@ -95,14 +93,14 @@ fn build_test_programs() -> Result<Vec<TestProgram>, Problem> {
 }
 
 /// Checks that no entry of the tables has outlived its tests.
-fn require_no_stale_entries(programs: &[TestProgram]) -> Result<(), Problem> {
+fn require_no_stale_entries(programs: &[TestProgram]) -> Result<()> {
     let names = programs.iter().flat_map(|it| it.tests.iter().map(|test| it.full_name(test)));
     let names: Vec<_> = names.collect();
     let is_unused = |entry: &&&str| !names.iter().any(|name| name.starts_with(**entry));
     let Some(entry) = SKIPPED_TESTS.iter().chain(SAMPLED_TESTS).find(is_unused) else {
         return Ok(());
     };
-    Err(Problem::Found(format!("no test of labrt begins with {entry}: update {}", file!())))
+    Err(Error::found(format!("no test of labrt begins with {entry}: update {}", file!())))
 }
 
 fn is_selected(name: &str) -> bool {
@@ -111,14 +109,14 @@ fn is_selected(name: &str) -> bool {
 }
 
 /// Gives each core a share of each program's tests. Returns the number of tests that have passed.
-fn run_all(programs: &[TestProgram], logs: &Path) -> Result<usize, Problem> {
+fn run_all(programs: &[TestProgram], logs: &Path) -> Result<usize> {
     let cores = parallel::cores();
     let share = |core| {
         let run = |program: &TestProgram| {
             let chosen = program.tests.iter().filter(|test| is_selected(&program.full_name(test)));
             program.run(&chosen.skip(core).step_by(cores).collect::<Vec<_>>(), logs)
         };
-        programs.iter().map(run).sum::<Result<usize, Problem>>()
+        programs.iter().map(run).sum::<Result<usize>>()
     };
     parallel::map(0..cores, cores, share).into_iter().sum()
 }
@@ -129,7 +127,7 @@ impl TestProgram {
     }
 
     /// Runs these tests, and returns how many have passed. The program must get to its end.
-    fn run(&self, tests: &[&String], logs: &Path) -> Result<usize, Problem> {
+    fn run(&self, tests: &[&String], logs: &Path) -> Result<usize> {
         if tests.is_empty() {
             return Ok(0);
         }
@@ -142,7 +140,7 @@ impl TestProgram {
             let (name, status, logs) = (&self.name, output.status, logs.display());
             let what =
                 format!("{name} ended early under valgrind ({status}); see above and {logs}");
-            return Err(Problem::Found(what));
+            return Err(Error::found(what));
         };
         let failed = printed.rsplit_once("\nfailures:\n").map_or("", |(_, list)| list);
         let failed = failed.lines().filter_map(|line| line.strip_prefix("    "));
@@ -165,7 +163,7 @@ fn valgrind_command(logs: &Path) -> Command {
 }
 
 /// The exit status would not do: it misses child processes, and processes that are killed.
-fn require_clean_logs(logs: &Path) -> Result<(), Problem> {
+fn require_clean_logs(logs: &Path) -> Result<()> {
     for file in fs::read_dir(logs).map_err(about(logs))? {
         let path = file.map_err(about(logs))?.path();
         let log = fs::read(&path).map_err(about(logs))?;
@@ -173,7 +171,7 @@ fn require_clean_logs(logs: &Path) -> Result<(), Problem> {
             println!("{error}");
             let what =
                 format!("valgrind found an invalid access (see above, and {})", path.display());
-            return Err(Problem::Found(what));
+            return Err(Error::found(what));
         }
     }
     Ok(())

@@ -1,14 +1,13 @@
 //! Checks the steps of a guided tree as a student meets them: in `make tasks`, `make next` and
 //! `cargo test`.
 
-use crate::problem::Problem;
-use course::Course;
+use course::{Course, Error, Result};
 use handout::through::Through;
 use staff::work_tree::WorkTree;
 
-pub fn check(work_tree: &WorkTree, course: &Course, through: &Through) -> Result<(), Problem> {
+pub fn check(work_tree: &WorkTree, course: &Course, through: &Through) -> Result<()> {
     let expect = |holds: bool, what: &str, said: &str| {
-        if holds { Ok(()) } else { Err(Problem::Found(format!("{what}:\n{said}"))) }
+        if holds { Ok(()) } else { Err(Error::found(format!("{what}:\n{said}"))) }
     };
     let (_, said) = work_tree.run_make(&["tasks"])?;
     expect(!said.contains("in no step"), "no step of the guide names a task", &said)?;

@@ -1,7 +1,7 @@
 //! Judges the results of a tree's tests. The tests of finished parts must pass, and those of open
 //! parts must fail with a message that names an open task.
 
-use course::{CauseId, Part, PartKey, Run, RunVerdict, Test, edition};
+use course::{CauseId, Part, PartKey, Result, Run, RunVerdict, Test, edition};
 use staff::results::Results;
 
 /// The expected result of every run of a test.
@@ -24,10 +24,10 @@ pub fn judge(
     test: &Test,
     expected: Expected,
     open: &[String],
-) -> Result<(), String> {
+) -> Result<()> {
     let runs = results.runs(&test.name);
     if runs.is_empty() {
-        return Err(format!("{} was not run", test.name));
+        return Err(format!("{} was not run", test.name).into());
     }
     let must = match expected {
         Expected::Passes => "must pass",
@@ -35,7 +35,7 @@ pub fn judge(
     };
     match runs.iter().find(|run| !is_as(run, expected, part, test, open)) {
         None => Ok(()),
-        Some(run) => Err(format!("{} {must}, but: {}", test.name, run.summary())),
+        Some(run) => Err(format!("{} {must}, but: {}", test.name, run.summary()).into()),
     }
 }
 

@@ -4,8 +4,9 @@
 mod effects;
 
 use super::*;
+use course::Result;
 
-fn parsed(line: &str) -> Result<Arguments, String> {
+fn parsed(line: &str) -> Result<Arguments> {
     parse(&Vec::from_iter(line.split_whitespace().map(OsString::from)), &|_| None)
 }
 
@@ -81,6 +82,6 @@ fn what_is_wrong_is_named() {
         ("zoo bugs --full", "invalid option '--full'"),
     ] {
         let wrong = parsed(line).expect_err(line);
-        assert!(wrong.starts_with(expected), "{line}: {wrong}");
+        assert!(wrong.message.starts_with(expected), "{line}: {wrong}");
     }
 }

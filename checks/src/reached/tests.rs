@@ -2,11 +2,11 @@
 
 use super::{FILE_HEADER, format_test_counts, rows_in};
 use checks::tree::root;
-use course::{Reached, ReferenceCoverage, Run, Simulated, Situation};
+use course::{Reached, ReferenceCoverage, Result, Run, Simulated, Situation};
 use staff::results::Results;
 
 /// Returns the rows of a test whose runs reached these situations.
-fn rows(of_runs: &[Option<&[Situation]>]) -> Result<String, String> {
+fn rows(of_runs: &[Option<&[Situation]>]) -> Result<String> {
     let run = |reached: &Option<&[Situation]>| {
         let reached = reached.map(|reached| reached.iter().copied().collect::<Reached>());
         let simulated = Some(Simulated { reached, ..Simulated::default() });
@@ -34,7 +34,7 @@ fn a_test_that_reaches_nothing_is_in_the_table_and_one_that_does_not_say_is_an_e
     let reference = ReferenceCoverage::read(&rows_of_nothing).expect("a valid table");
     assert_eq!(reference.tests().collect::<Vec<_>>(), ["count_2b"]);
     let problem = rows(&[None]).expect_err("the run has no record");
-    assert_eq!(problem, "count_2b: a run has no record of what it reached");
+    assert_eq!(problem.message, "count_2b: a run has no record of what it reached");
 }
 
 #[test]

@@ -10,6 +10,7 @@
 //! | `seconds -3` | the entry's first line, and its last three |
 //! | `test +1` | the entry, and one more line, such as the row below a table's heading |
 
+use course::Result;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
@@ -17,7 +18,7 @@ use std::ops::Range;
 const GAP: &str = "  ...\n";
 
 /// Returns the chosen lines, in the order of the output.
-pub fn excerpt(output: &str, parts: &str) -> Result<String, String> {
+pub fn excerpt(output: &str, parts: &str) -> Result<String> {
     let lines: Vec<&str> = output.lines().collect();
     let mut chosen = BTreeSet::new();
     for part in parts.split(", ") {
@@ -45,11 +46,11 @@ pub fn without_code(sample: &str) -> String {
     sample.lines().map(hidden).collect()
 }
 
-fn lines_of_part(lines: &[&str], part: &str) -> Result<Vec<usize>, String> {
+fn lines_of_part(lines: &[&str], part: &str) -> Result<Vec<usize>> {
     if let Some((first, last)) = part.split_once("..") {
         let range = entry(lines, first)?.start..entry(lines, last)?.end;
         if range.is_empty() {
-            return Err(format!("`{last}` comes before `{first}`"));
+            return Err(format!("`{last}` comes before `{first}`").into());
         }
         return Ok(range.collect());
     }
@@ -67,12 +68,12 @@ fn lines_of_part(lines: &[&str], part: &str) -> Result<Vec<usize>, String> {
     Ok(entry.clone().filter(is_shown).collect())
 }
 
-fn parse_count(count: &str) -> Result<usize, String> {
-    count.parse().map_err(|_| format!("`{count}` is not a number of lines"))
+fn parse_count(count: &str) -> Result<usize> {
+    Ok(count.parse().map_err(|_| format!("`{count}` is not a number of lines"))?)
 }
 
 /// Returns the lines of the last entry that begins with these words.
-fn entry(lines: &[&str], words: &str) -> Result<Range<usize>, String> {
+fn entry(lines: &[&str], words: &str) -> Result<Range<usize>> {
     let start = lines.iter().rposition(|line| begins_entry(line) && has_label(line, words));
     let start = start.ok_or_else(|| format!("no line begins with `{words}`"))?;
     let more = lines[start + 1..].iter().take_while(|line| !begins_entry(line)).count();

@@ -4,8 +4,7 @@
 use super::correct::{tested, views_required};
 use super::run::{Specimen, ZooRunner, kept, run};
 use crate::cli::Arguments;
-use crate::problem::Problem;
-use course::{Part, student_crates};
+use course::{Error, Part, Result, student_crates};
 use staff::results::has_passed;
 use staff::work_tree::remove;
 use staff::zoo::patch::Kind;
@@ -18,7 +17,7 @@ const SCENARIOS: u32 = 1000;
 /// For so few scenarios, the optimized build takes longer than it saves.
 const MAX_UNOPTIMIZED_SCENARIOS: u32 = 200;
 
-pub fn alarms(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
+pub fn alarms(runner: &ZooRunner, arguments: &Arguments) -> Result<String> {
     let scenarios = arguments.seeds.map_or(SCENARIOS, NonZeroU32::get);
     let mut specimens = runner.chosen(Kind::Correct, &arguments.names)?;
     if arguments.names.is_empty() {
@@ -36,13 +35,13 @@ pub fn alarms(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Probl
         0 => Ok(format!("no false alarm in {all} correct variations")),
         some => {
             let names = accused.join(", ");
-            Err(Problem::Found(format!("scenarios fail on {some} of {all} variations: {names}")))
+            Err(Error::found(format!("scenarios fail on {some} of {all} variations: {names}")))
         }
     }
 }
 
 /// Whether a variation passes the usual number of scenarios. One without a hunt does.
-pub fn raises_none(runner: &ZooRunner, specimen: &Specimen) -> Result<bool, Problem> {
+pub fn raises_none(runner: &ZooRunner, specimen: &Specimen) -> Result<bool> {
     let has_no_hunt = hunts(runner, specimen, SCENARIOS).is_empty();
     // Judging steps takes three times as long, and the graded tests have judged the reference's.
     let stack = runner.zoo.stack(specimen.patch, specimen.base);
@@ -89,7 +88,7 @@ fn failures(
     specimen: &Specimen,
     scenarios: u32,
     judges_steps: bool,
-) -> Result<usize, Problem> {
+) -> Result<usize> {
     let name = &specimen.patch.name;
     let work_tree = runner.plant(specimen)?;
     let build = format!("OPTIMIZED={}", u8::from(scenarios > MAX_UNOPTIMIZED_SCENARIOS));
@@ -111,7 +110,7 @@ fn failures(
         }
     }
     if played == 0 {
-        return Err(Problem::Usage("no hunt of its part runs the crates that it changes".into()));
+        return Err(Error::usage("no hunt of its part runs the crates that it changes"));
     }
     println!("{name}: {failed} of {played} scenarios fail");
     Ok(failed)

@@ -9,8 +9,8 @@ use super::run::{Specimen, ZooRunner, kept, run};
 use super::selftest::judge;
 use crate::cli::Arguments;
 use crate::gate_sample;
-use crate::problem::Problem;
-use checks::tree::{about, root};
+use checks::tree::root;
+use course::{Error, Result, about};
 use handout::tree::Tree;
 use staff::results::{Results, has_passed};
 use staff::work_tree::WorkTree;
@@ -34,7 +34,7 @@ const SCENARIO_SEEDS: &str = "SEEDS=30";
 const REAL_THREADS_TIME_LIMIT: &str = "90";
 
 /// Runs the tests on the selected bugs. If they include all bugs of a lab, its page is written.
-pub fn bugs(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
+pub fn bugs(runner: &ZooRunner, arguments: &Arguments) -> Result<String> {
     if arguments.sample {
         return check_sample(runner);
     }
@@ -63,7 +63,7 @@ pub fn bugs(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem
 }
 
 /// Writes the page of each lab whose bugs all have a row here.
-fn write_pages(runner: &ZooRunner, rows: &[Row]) -> Result<(), Problem> {
+fn write_pages(runner: &ZooRunner, rows: &[Row]) -> Result<()> {
     let all = runner.chosen(Kind::Bug, &[])?;
     // `rows` and `all` are sorted by lab.
     for rows in rows.chunk_by(|one, next| one.specimen.patch.lab == next.specimen.patch.lab) {
@@ -80,7 +80,7 @@ fn write_pages(runner: &ZooRunner, rows: &[Row]) -> Result<(), Problem> {
 }
 
 /// Runs one test on each bug of the sample.
-fn check_sample(runner: &ZooRunner) -> Result<String, Problem> {
+fn check_sample(runner: &ZooRunner) -> Result<String> {
     let seeds = format!("SEEDS={SAMPLE_SEEDS}");
     let arguments = ["sim", &seeds, "JOBS=1", "REPORTS=0", gate_sample::BUILD];
     for (name, test) in gate_sample::BUGS {
@@ -89,7 +89,7 @@ fn check_sample(runner: &ZooRunner) -> Result<String, Problem> {
         let stage = Stage::of(Suite::Graded, 0..SAMPLE_SEEDS, &results, 0);
         let caught = judge(&stage, &specimen.patch.rules).map_err(|problem| problem.at(name))?;
         if results.all().filter(|(_, run)| run.is_over_budget()).count() > 1 {
-            return Err(Problem::Found(format!("{name}: {test} went on after endless messages")));
+            return Err(Error::found(format!("{name}: {test} went on after endless messages")));
         }
         println!("{name}: {test} names it in {caught}");
     }
@@ -97,7 +97,7 @@ fn check_sample(runner: &ZooRunner) -> Result<String, Problem> {
 }
 
 /// Checks that the bug's own scenario shows its harm, if it has one.
-fn check_scenario(runner: &ZooRunner, specimen: &Specimen) -> Result<(), Problem> {
+fn check_scenario(runner: &ZooRunner, specimen: &Specimen) -> Result<()> {
     let name = &specimen.patch.name;
     let file = root().join(SCENARIOS_FOLDER).join(format!("{name}.txt"));
     if !file.exists() {
@@ -108,7 +108,7 @@ fn check_scenario(runner: &ZooRunner, specimen: &Specimen) -> Result<(), Problem
     let arguments = ["sim", SCENARIO_SEEDS, "FIRST=1", "REPORTS=0", "OPTIMIZED=1"];
     let results = run(&runner.planter.make(&tree)?, &arguments, &[name.to_owned()], &[])?;
     let Some((_, failed)) = results.all().find(|(_, run)| !has_passed(run)) else {
-        return Err(Problem::Found(format!("{} passes with its bug", file.display())));
+        return Err(Error::found(format!("{} passes with its bug", file.display())));
     };
     println!("its scenario: {}", failed.summary());
     Ok(())
@@ -134,11 +134,7 @@ fn outdated_record(runner: &ZooRunner, specimen: &Specimen) -> Option<Record> {
 
 /// Runs the tests on a bug, with this many seeds or as the plan says. In the second case, tests
 /// with a kept result for the same tree are not repeated.
-fn examine(
-    runner: &ZooRunner,
-    specimen: &Specimen,
-    seeds: Option<NonZeroU32>,
-) -> Result<Record, Problem> {
+fn examine(runner: &ZooRunner, specimen: &Specimen, seeds: Option<NonZeroU32>) -> Result<Record> {
     let bug = TreeUnderTest::bug(runner, specimen)?;
     let Some(seeds) = seeds else {
         return bug.record(Some(&record_file(specimen)), |record| plan(specimen).next(record));
@@ -161,10 +157,7 @@ pub struct TreeUnderTest<'k> {
 }
 
 impl<'k> TreeUnderTest<'k> {
-    pub fn bug(
-        runner: &'k ZooRunner,
-        specimen: &Specimen<'k>,
-    ) -> Result<TreeUnderTest<'k>, Problem> {
+    pub fn bug(runner: &'k ZooRunner, specimen: &Specimen<'k>) -> Result<TreeUnderTest<'k>> {
         Ok(TreeUnderTest { runner, tree: runner.tree(specimen)?, bug: specimen.patch })
     }
 
@@ -174,7 +167,7 @@ impl<'k> TreeUnderTest<'k> {
         &self,
         file: Option<&Path>,
         next: impl Fn(&Record) -> Option<ZooStep>,
-    ) -> Result<Record, Problem> {
+    ) -> Result<Record> {
         let kept = file.map(|file| Record::read(file, &fingerprint(&self.tree)));
         let mut record = kept.unwrap_or_default();
         let mut made = None;
@@ -192,12 +185,7 @@ impl<'k> TreeUnderTest<'k> {
         Ok(record)
     }
 
-    fn run_step(
-        &self,
-        work_tree: &WorkTree,
-        step: &ZooStep,
-        record: &Record,
-    ) -> Result<Stage, Problem> {
+    fn run_step(&self, work_tree: &WorkTree, step: &ZooStep, record: &Record) -> Result<Stage> {
         let firings = Firings::in_file(work_tree.build.join("fired"));
         let mut variables: Vec<(&str, OsString)> = vec![firings.variable()];
         variables.push(("OPTIMIZED", "1".into()));

@@ -5,9 +5,8 @@ use super::alarms;
 use super::run::{Specimen, ZooRunner, run};
 use crate::cli::Arguments;
 use crate::gate_sample;
-use crate::problem::Problem;
 use crate::reached::shares;
-use course::{CauseId, Course, root};
+use course::{CauseId, Course, Error, Result, root};
 use handout::through::Through;
 use handout::tree::{self, Tree};
 use handout::{editions, solutions};
@@ -25,7 +24,7 @@ const SEEDS: u32 = 20;
 const EXPECTED_FAILURES: [(&str, &str); 1] =
     [("uneven-division", "step_3_the_shards_are_divided_evenly")];
 
-pub fn correct(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
+pub fn correct(runner: &ZooRunner, arguments: &Arguments) -> Result<String> {
     let mut specimens = runner.chosen(Kind::Correct, &arguments.names)?;
     if arguments.sample {
         specimens.retain(|specimen| !sampled_parts(specimen).is_empty());
@@ -51,7 +50,7 @@ pub fn correct(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Prob
         return Ok(format!("{all} correct variations pass every test"));
     }
     let (some, names) = (accused.len(), accused.join(", "));
-    Err(Problem::Found(format!("{some} of {all} correct variations do not pass: {names}")))
+    Err(Error::found(format!("{some} of {all} correct variations do not pass: {names}")))
 }
 
 /// Whether a change to a student's crate can change the results of a lab's tests.
@@ -90,7 +89,7 @@ pub fn views_required() -> (&'static str, OsString) {
 }
 
 /// Whether a variation passes every test, or every test of its part. Prints its failures.
-fn passes(runner: &ZooRunner, specimen: &Specimen, arguments: &Arguments) -> Result<bool, Problem> {
+fn passes(runner: &ZooRunner, specimen: &Specimen, arguments: &Arguments) -> Result<bool> {
     let usual = if arguments.sample { gate_sample::SEEDS } else { SEEDS };
     let seeds = arguments.seeds.map_or(usual, NonZeroU32::get);
     let parts = if arguments.sample { sampled_parts(specimen) } else { tested(runner, specimen) };
@@ -125,7 +124,7 @@ fn passes(runner: &ZooRunner, specimen: &Specimen, arguments: &Arguments) -> Res
 }
 
 /// Checks that a variation's marks are valid, because its step tests run in a handout.
-pub fn check_marks(course: &Course, sources: Tree) -> Result<(), Problem> {
+pub fn check_marks(course: &Course, sources: Tree) -> Result<()> {
     let marked = tree::take_sources(&mut editions::with_names(sources)?);
     solutions::sources(&marked, &Through::nothing(course).everything())?;
     Ok(())
@@ -133,7 +132,7 @@ pub fn check_marks(course: &Course, sources: Tree) -> Result<(), Problem> {
 
 /// Prints and counts the step tests that fail in a handout with the variation. They call only what
 /// was given, so they may not compile with a variation that has changed that.
-fn failed_step_tests(runner: &ZooRunner, specimen: &Specimen) -> Result<usize, Problem> {
+fn failed_step_tests(runner: &ZooRunner, specimen: &Specimen) -> Result<usize> {
     let name = &specimen.patch.name;
     let stack = runner.zoo.stack(specimen.patch, specimen.base);
     // A whole solution has no step tests.
@@ -151,7 +150,7 @@ fn failed_step_tests(runner: &ZooRunner, specimen: &Specimen) -> Result<usize, P
         let (_, output) = work_tree.cargo(&["test", "--lib", "-p", package, "steps::"])?;
         if !output.contains("test result:") {
             if !output.contains("/src/steps") {
-                return Err(Problem::Found(format!("its handout does not compile:\n{output}")));
+                return Err(Error::found(format!("its handout does not compile:\n{output}")));
             }
             println!("{name}: the step tests of {package} do not compile");
         }
@@ -165,7 +164,7 @@ fn failed_step_tests(runner: &ZooRunner, specimen: &Specimen) -> Result<usize, P
         }
     }
     match expected.first() {
-        Some((_, test)) => Err(Problem::Found(format!("{test} no longer fails"))),
+        Some((_, test)) => Err(Error::found(format!("{test} no longer fails"))),
         None => Ok(failed),
     }
 }

@@ -19,8 +19,8 @@ use super::page::in_results;
 use super::record::write_atomically;
 use super::run::{Specimen, ZooRunner, kept};
 use crate::cli::Arguments;
-use crate::problem::Problem;
-use checks::tree::{about, root};
+use checks::tree::root;
+use course::{Error, Result, about};
 use owners::Comparison;
 use page::Row;
 use score::Score;
@@ -30,7 +30,7 @@ use std::path::Path;
 const PAGE: &str = "explanations.md";
 
 /// Scores the selected bugs. If they are all bugs of the zoo, the page is written.
-pub fn explain(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
+pub fn explain(runner: &ZooRunner, arguments: &Arguments) -> Result<String> {
     let is_of_zoo = arguments.dir.is_none();
     let mut specimens = runner.chosen(Kind::Bug, &arguments.names)?;
     specimens.retain(|specimen| !is_of_zoo || specimen.is_on_first_base());
@@ -47,7 +47,7 @@ pub fn explain(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Prob
     }
     println!("\n{}", page::summary(&rows));
     println!("{} sentences about shards were compared with their runs", compared.checked);
-    Problem::of(&compared.false_sentences)?;
+    Error::of(&compared.false_sentences)?;
     if is_of_zoo && arguments.names.is_empty() {
         let text = page::page(&rows);
         let path = in_results(PAGE);
@@ -70,7 +70,7 @@ fn examine(
     folder: &Path,
     accepts_outdated: bool,
     compared: &mut Comparison,
-) -> Result<Option<Score>, Problem> {
+) -> Result<Option<Score>> {
     let bug = corpus::kept_or_found(runner, specimen, folder, accepts_outdated)?;
     let Some(failure) = &bug.failure else { return Ok(None) };
     let explanation = explanation_of(folder, &failure.test)?;

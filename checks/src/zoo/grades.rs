@@ -6,8 +6,7 @@
 use super::run::{ZooRunner, run};
 use super::verdicts::{changed_parts, graded_part, held_out_bugs, variations_and_bugs};
 use crate::cli::Arguments;
-use crate::problem::Problem;
-use course::Part;
+use course::{Error, Part, Result};
 use staff::grade::recommended::pieces;
 use staff::results::{Results, has_passed};
 use staff::work_tree::WorkTree;
@@ -20,7 +19,7 @@ const DISTANCE_OF_SETS: u64 = 1_000_000_007;
 /// How many sets of seeds a variation gets, unless `SEEDS` says otherwise.
 const SETS: u32 = 5;
 
-pub fn grades(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
+pub fn grades(runner: &ZooRunner, arguments: &Arguments) -> Result<String> {
     let (variations, bugs) = variations_and_bugs(runner, &arguments.names);
     let mut done = Vec::new();
     if arguments.names.is_empty() || !bugs.is_empty() {
@@ -33,7 +32,7 @@ pub fn grades(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Probl
     Ok(done.join(", "))
 }
 
-fn measure_bugs(runner: &ZooRunner, names: &[String]) -> Result<String, Problem> {
+fn measure_bugs(runner: &ZooRunner, names: &[String]) -> Result<String> {
     let bugs = held_out_bugs(runner, names)?;
     for of_lab in bugs.chunk_by(|one, next| one.patch.lab == next.patch.lab) {
         let mut found = 0;
@@ -50,7 +49,7 @@ fn measure_bugs(runner: &ZooRunner, names: &[String]) -> Result<String, Problem>
     Ok(format!("{} planted trees measured", bugs.len()))
 }
 
-fn check_variations(runner: &ZooRunner, names: &[String], sets: u32) -> Result<String, Problem> {
+fn check_variations(runner: &ZooRunner, names: &[String], sets: u32) -> Result<String> {
     let variations = runner.chosen(Kind::Correct, names)?;
     let mut accused = Vec::new();
     for variation in &variations {
@@ -65,7 +64,7 @@ fn check_variations(runner: &ZooRunner, names: &[String], sets: u32) -> Result<S
             }
         }
     }
-    Problem::of(&accused)?;
+    Error::of(&accused)?;
     Ok(format!("{} correct variations lose no points", variations.len()))
 }
 
@@ -75,7 +74,7 @@ fn first_loss(
     work_tree: &WorkTree,
     part: &Part,
     first_seed: u64,
-) -> Result<Option<String>, Problem> {
+) -> Result<Option<String>> {
     let mut batches = Vec::new();
     for (piece, rules) in pieces(runner.course, part, first_seed) {
         let simulated =

@@ -10,8 +10,8 @@ use super::plan::{has_hunt, next_hunt};
 use super::record::{Record, write_atomically};
 use super::run::{Specimen, ZooRunner, kept};
 use crate::cli::Arguments;
-use crate::problem::Problem;
-use checks::tree::{about, root};
+use checks::tree::root;
+use course::{Error, Result, about};
 use page::Row;
 use staff::zoo::patch::{Kind, Patch};
 
@@ -21,7 +21,7 @@ const SLOW_BASE: &str = "heartbeats-only";
 const PAGE: &str = "hunt.md";
 
 /// Hunts the selected bugs. If they are all bugs, the page is written.
-pub fn hunt(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
+pub fn hunt(runner: &ZooRunner, arguments: &Arguments) -> Result<String> {
     let mut rows = Vec::new();
     for specimen in specimens(runner, &arguments.names)? {
         rows.push(measure(runner, specimen, arguments.kept)?);
@@ -37,7 +37,7 @@ pub fn hunt(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem
 }
 
 /// Keeps all that the page needs of a bug on one of its own bases.
-pub fn measure_for_page(runner: &ZooRunner, specimen: &Specimen) -> Result<(), Problem> {
+pub fn measure_for_page(runner: &ZooRunner, specimen: &Specimen) -> Result<()> {
     for hunted in hunted_with(runner, *specimen) {
         measure(runner, hunted, false)?;
     }
@@ -49,7 +49,7 @@ fn measure<'z>(
     runner: &ZooRunner,
     specimen: Specimen<'z>,
     accepts_earlier: bool,
-) -> Result<Row<'z>, Problem> {
+) -> Result<Row<'z>> {
     let file = kept().join("hunt").join(specimen.file_name());
     let next = |record: &Record| next_hunt(record, &specimen.patch.lab);
     let earlier = Record::kept(&file).filter(|it| accepts_earlier && next(it).is_none());
@@ -62,10 +62,10 @@ fn measure<'z>(
 
 /// Returns the bugs that break safety or progress, on all bases. Those of one lab and base follow
 /// each other, so that Cargo rebuilds as little as possible.
-fn specimens<'z>(runner: &ZooRunner<'z>, names: &[String]) -> Result<Vec<Specimen<'z>>, Problem> {
+fn specimens<'z>(runner: &ZooRunner<'z>, names: &[String]) -> Result<Vec<Specimen<'z>>> {
     let chosen = runner.chosen(Kind::Bug, names)?;
     if !chosen.iter().any(|specimen| has_hunt(&specimen.patch.lab)) {
-        return Err(Problem::Usage("the lab of these bugs has no hunt: use make zoo".into()));
+        return Err(Error::usage("the lab of these bugs has no hunt: use make zoo"));
     }
     let mut specimens: Vec<_> = chosen.into_iter().flat_map(|it| hunted_with(runner, it)).collect();
     specimens.sort_by_key(|it| (&it.patch.lab, it.base, &it.patch.part));

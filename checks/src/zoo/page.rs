@@ -5,8 +5,7 @@ mod summary;
 
 use super::record::{Detections, Record, Suite};
 use super::run::Specimen;
-use crate::problem::Problem;
-use course::{Course, RELEASE};
+use course::{Course, Error, RELEASE, Result};
 use staff::zoo::patch::Patch;
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
@@ -144,7 +143,7 @@ fn real_threads_cell(real: &Detections, record: &Record) -> String {
 
 /// Checks the results of all bugs. Every bug must fire, and a failure must name it, unless its
 /// header says why it survives.
-pub fn verdict(rows: &[Row]) -> Result<String, Problem> {
+pub fn verdict(rows: &[Row]) -> Result<String> {
     let says_why = |row: &Row| row.patch().survives.is_some();
     // The second field lists the headers for which a result is wrong: `true` stands for headers
     // that say why the bug survives, `false` for all others.
@@ -174,7 +173,7 @@ pub fn verdict(rows: &[Row]) -> Result<String, Problem> {
     });
     let wrong: Vec<String> = wrong.collect();
     if !wrong.is_empty() {
-        return Err(Problem::Found(wrong.join("\n      ")));
+        return Err(Error::found(wrong.join("\n      ")));
     }
     let survivors = rows.iter().filter(|row| says_why(row)).count();
     let all = rows.len();

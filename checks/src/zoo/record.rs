@@ -1,9 +1,7 @@
 //! The results of the tests on a planted bug so far. Each combination of a bug and a base has its
 //! own file, so that an interrupted run of the whole zoo can continue.
 
-use checks::tree::about;
-use course::Cause;
-use course::Run;
+use course::{Cause, Result, Run, about};
 use serde::{Deserialize, Serialize};
 use staff::results::{Results, has_passed};
 use std::collections::{BTreeMap, BTreeSet};
@@ -82,7 +80,7 @@ impl Record {
         kept.unwrap_or_else(|| Record { fingerprint: fingerprint.to_owned(), stages: Vec::new() })
     }
 
-    pub fn write(&self, file: &Path) -> Result<(), String> {
+    pub fn write(&self, file: &Path) -> Result<()> {
         let json = serde_json::to_vec_pretty(self).expect("a record is plain data");
         write_atomically(file, &json).map_err(about(file))
     }

@@ -1,7 +1,6 @@
 //! Runs the tests of a patched tree with make, as a student would.
 
-use crate::problem::Problem;
-use course::Course;
+use course::{Course, Error, Result};
 use handout::tree::Tree;
 use staff::results::{Results, has_passed};
 use staff::work_tree::{WorkTree, target_directory};
@@ -53,13 +52,13 @@ pub struct ZooRunner<'k> {
 impl<'k> ZooRunner<'k> {
     /// Returns the patches of a kind, on each of their bases. `names` may contain patches, labs and
     /// parts (`4`, `4B`). Without names, returns all patches.
-    pub fn chosen(&self, kind: Kind, names: &[String]) -> Result<Vec<Specimen<'k>>, Problem> {
+    pub fn chosen(&self, kind: Kind, names: &[String]) -> Result<Vec<Specimen<'k>>> {
         let is =
             |patch: &Patch, name: &String| [&patch.name, &patch.lab, &patch.part].contains(&name);
         let is_known = |name: &&String| self.zoo.of(kind).any(|patch| is(patch, name));
         if let Some(name) = names.iter().find(|name| !is_known(name)) {
             let known = self.zoo.of(kind).map(|patch| patch.name.as_str());
-            return Err(Problem::Usage(unknown(kind, name, known.collect())));
+            return Err(Error::usage(unknown(kind, name, known.collect())));
         }
         let is_meant =
             |patch: &&Patch| names.is_empty() || names.iter().any(|name| is(patch, name));
@@ -75,12 +74,12 @@ impl<'k> ZooRunner<'k> {
     }
 
     /// Returns the tree in which a patch and its base are applied.
-    pub fn tree(&self, specimen: &Specimen) -> Result<Tree, String> {
+    pub fn tree(&self, specimen: &Specimen) -> Result<Tree> {
         let patches = self.zoo.stack(specimen.patch, specimen.base);
         self.planter.tree(&patches)
     }
 
-    pub fn plant(&self, specimen: &Specimen) -> Result<WorkTree, Problem> {
+    pub fn plant(&self, specimen: &Specimen) -> Result<WorkTree> {
         Ok(self.planter.make(&self.tree(specimen)?)?)
     }
 }
@@ -101,10 +100,10 @@ pub fn run(
     arguments: &[&str],
     tests: &[String],
     variables: &[(&str, OsString)],
-) -> Result<Results, Problem> {
+) -> Result<Results> {
     let (results, said) = work_tree.run_make_tests(arguments, tests, variables)?;
     match results.ended.as_str() {
-        "not-built" => return Err(Problem::Found(format!("does not compile:\n{said}"))),
+        "not-built" => return Err(Error::found(format!("does not compile:\n{said}"))),
         "interrupted" | "kit-fault" => return Err(said.into()),
         _ => {}
     }

@@ -9,8 +9,7 @@ use super::record::{Stage, Suite};
 use super::run::{Specimen, ZooRunner, run};
 use crate::cli::Arguments;
 use crate::gate_sample;
-use crate::problem::Problem;
-use course::CauseId;
+use course::{CauseId, Error, Exit, Result};
 use staff::work_tree::WorkTree;
 use staff::zoo::patch::{Kind, Patch, Zoo};
 use std::collections::BTreeSet;
@@ -66,7 +65,7 @@ const EXAMPLES: [(&str, &str); 12] = [
     ("get-from-the-leaders-store", "paper-stale-read"),
 ];
 
-pub fn selftest(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
+pub fn selftest(runner: &ZooRunner, arguments: &Arguments) -> Result<String> {
     let seeds = arguments.seeds.map_or(SEEDS, NonZeroU32::get);
     let mut missed = Vec::new();
     let mut selected = [&SELECTED_PATCHES[..], &EXAMPLES].concat();
@@ -81,7 +80,7 @@ pub fn selftest(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Pro
         let began = Instant::now();
         let patch = patch(runner.zoo, name).expect("a test checks that the patch exists");
         match catch(runner, patch, test, seeds).map_err(|it| it.at(name)) {
-            Err(Problem::Found(problem)) => {
+            Err(Error { exit: Exit::Failed, message: problem }) => {
                 println!("{problem}");
                 missed.push(name);
             }
@@ -93,7 +92,7 @@ pub fn selftest(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Pro
     }
     match missed.len() {
         0 => Ok(format!("the tests catch {all} broken solutions")),
-        _ => Err(Problem::Found(format!("not caught as expected: {}", missed.join(", ")))),
+        _ => Err(Error::found(format!("not caught as expected: {}", missed.join(", ")))),
     }
 }
 
@@ -107,7 +106,7 @@ fn patch<'z>(zoo: &'z Zoo, name: &str) -> Option<&'z Patch> {
 
 /// Runs a test on a patch in each mode that must catch it. Returns how many runs failed in each
 /// mode.
-fn catch(runner: &ZooRunner, patch: &Patch, test: &str, seeds: u32) -> Result<String, Problem> {
+fn catch(runner: &ZooRunner, patch: &Patch, test: &str, seeds: u32) -> Result<String> {
     let work_tree = runner.plant(&Specimen { patch, base: patch.bases[0].as_deref() })?;
     let stage = |arguments: &[&str]| {
         let results = run(&work_tree, arguments, &[test.to_owned()], &[])?;
@@ -134,13 +133,13 @@ fn catch(runner: &ZooRunner, patch: &Patch, test: &str, seeds: u32) -> Result<St
     Ok(caught.join(", "))
 }
 
-fn check_nearly_all_fail(stage: &Stage) -> Result<(), Problem> {
+fn check_nearly_all_fail(stage: &Stage) -> Result<()> {
     let failed = stage.failures.len();
     let runs = stage.runs;
     if failed * 10 >= runs * 9 {
         return Ok(());
     }
-    Err(Problem::Found(format!(
+    Err(Error::found(format!(
         "only {failed} of {runs} runs fail, instead of nine in ten; check whether the test's \
          ending rescues the follower"
     )))
@@ -148,7 +147,7 @@ fn check_nearly_all_fail(stage: &Stage) -> Result<(), Problem> {
 
 /// Checks that at least half of the failures show a harm: by themselves, or when their films play
 /// on.
-fn check_films(work_tree: &WorkTree, test: &str, stage: &Stage) -> Result<String, Problem> {
+fn check_films(work_tree: &WorkTree, test: &str, stage: &Stage) -> Result<String> {
     let mut harms = 0;
     for failure in &stage.failures {
         let is_early = CauseId::from_id(&failure.cause).is_some_and(CauseId::is_rule_on_messages);
@@ -161,32 +160,29 @@ fn check_films(work_tree: &WorkTree, test: &str, stage: &Stage) -> Result<String
     }
     let count =
         format!("{harms} of {} pictures show what a violation leads to", stage.failures.len());
-    if harms * 2 < stage.failures.len() { Err(Problem::Found(count)) } else { Ok(count) }
+    if harms * 2 < stage.failures.len() { Err(Error::found(count)) } else { Ok(count) }
 }
 
 /// Takes runs on real threads until one of them names the bug.
-fn run_until_named(
-    mut run: impl FnMut() -> Result<Stage, Problem>,
-    rules: &[String],
-) -> Result<String, Problem> {
+fn run_until_named(mut run: impl FnMut() -> Result<Stage>, rules: &[String]) -> Result<String> {
     for number in 1..=REAL_RUNS {
         if run()?.failures.iter().any(|failure| rules.contains(&failure.cause)) {
             return Ok(format!("run {number}"));
         }
     }
     let rules = rules.join(" or ");
-    Err(Problem::Found(format!("none of {REAL_RUNS} runs on real threads fails with {rules}")))
+    Err(Error::found(format!("none of {REAL_RUNS} runs on real threads fails with {rules}")))
 }
 
 /// Checks that at least half of the simulated runs fail, and that each failure names the bug.
-pub(super) fn judge(stage: &Stage, rules: &[String]) -> Result<String, Problem> {
+pub(super) fn judge(stage: &Stage, rules: &[String]) -> Result<String> {
     if let Some(other) = stage.failures.iter().find(|failure| !rules.contains(&failure.cause)) {
         let (seed, cause, rules) = (other.seed, &other.cause, rules.join(" or "));
-        return Err(Problem::Found(format!("seed {seed} fails with {cause:?} instead of {rules}")));
+        return Err(Error::found(format!("seed {seed} fails with {cause:?} instead of {rules}")));
     }
     let caught = format!("{} of {} runs", stage.failures.len(), stage.runs);
     let is_caught = stage.runs > 0 && stage.failures.len() * 2 >= stage.runs;
-    if is_caught { Ok(caught) } else { Err(Problem::Found(format!("only {caught} fail"))) }
+    if is_caught { Ok(caught) } else { Err(Error::found(format!("only {caught} fail"))) }
 }
 
 #[cfg(test)]
@@ -255,7 +251,7 @@ mod tests {
             (&["one-vote-per-term", "deadlock"], 2, other),
             (&[], 0, "only 0 of 0 runs fail"),
         ] {
-            assert_eq!(judged(causes, runs), Err(Problem::Found(expected.to_owned())));
+            assert_eq!(judged(causes, runs), Err(Error::found(expected.to_owned())));
         }
     }
 }

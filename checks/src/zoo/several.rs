@@ -17,8 +17,8 @@ use super::explain::right_step::{self, NamedStep};
 use super::explain::{RUN_FOLDER, SOURCES_FOLDER, explanation_of};
 use super::run::{ZooRunner, kept};
 use crate::cli::Arguments;
-use crate::problem::Problem;
-use checks::tree::{about, files_below, root};
+use checks::tree::{files_below, root};
+use course::{Error, Result, about};
 use handout::build;
 use handout::tree;
 use serde::{Deserialize, Serialize};
@@ -51,13 +51,13 @@ struct Record {
     alarms: BTreeMap<String, usize>,
 }
 
-pub fn several(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
+pub fn several(runner: &ZooRunner, arguments: &Arguments) -> Result<String> {
     let designs = arguments.dir.clone().unwrap_or_else(|| root().join(FOLDER));
     let mut files = files_below(&designs, Path::is_dir, |_| false)?;
     files.retain(|file| file.ends_with(DESIGN_FILE));
     files.sort();
     if files.is_empty() {
-        return Err(Problem::Usage(format!("{} contains no {DESIGN_FILE}", designs.display())));
+        return Err(Error::usage(format!("{} contains no {DESIGN_FILE}", designs.display())));
     }
     let scenarios = arguments.seeds.map_or(1000, u32::from);
     let mut scores = Vec::new();
@@ -90,14 +90,14 @@ pub fn several(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Prob
     let text =
         format!("{} failures, {shown} transitions shown, {right} of them the cause", scores.len());
     if has_alarms {
-        Err(Problem::Found(format!("{text}; a correct design has alarms")))
+        Err(Error::found(format!("{text}; a correct design has alarms")))
     } else {
         Ok(text)
     }
 }
 
 /// Finds the failures of a design, and keeps each in a folder below `folder`.
-fn play(runner: &ZooRunner, from: &Path, folder: &Path, scenarios: u32) -> Result<Record, Problem> {
+fn play(runner: &ZooRunner, from: &Path, folder: &Path, scenarios: u32) -> Result<Record> {
     let file = from.join(DESIGN_FILE);
     let text = fs::read_to_string(&file).map_err(about(&file))?;
     let design: Design = toml::from_str(&text).map_err(about(&file))?;

@@ -9,15 +9,14 @@
 use super::correct::tested;
 use super::run::{Specimen, ZooRunner};
 use crate::cli::Arguments;
-use crate::problem::Problem;
 use crate::tested_part::TestedPart;
-use course::{Part, edition};
+use course::{Error, Part, Result, edition};
 use staff::zoo::patch::Kind;
 
 const FOR_BUGS: [&str; 1] = ["REPORTS=0"];
 const FOR_VARIATIONS: [&str; 2] = ["REPORTS=0", "SEEDS=5"];
 
-pub fn verdicts(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
+pub fn verdicts(runner: &ZooRunner, arguments: &Arguments) -> Result<String> {
     let (variations, bugs) = variations_and_bugs(runner, &arguments.names);
     let mut done = Vec::new();
     if arguments.names.is_empty() || !bugs.is_empty() {
@@ -40,7 +39,7 @@ pub(super) fn variations_and_bugs(
 pub(super) fn held_out_bugs<'z>(
     runner: &ZooRunner<'z>,
     names: &[String],
-) -> Result<Vec<Specimen<'z>>, Problem> {
+) -> Result<Vec<Specimen<'z>>> {
     let mut specimens = runner.chosen(Kind::Bug, names)?;
     specimens.retain(|bug| bug.patch.number % 2 == 1 || names.contains(&bug.patch.name));
     // Cargo has less to do if the bugs of one part and one base follow each other.
@@ -48,7 +47,7 @@ pub(super) fn held_out_bugs<'z>(
     Ok(specimens)
 }
 
-fn measure_bugs(runner: &ZooRunner, names: &[String]) -> Result<String, Problem> {
+fn measure_bugs(runner: &ZooRunner, names: &[String]) -> Result<String> {
     let specimens = held_out_bugs(runner, names)?;
     for of_lab in specimens.chunk_by(|one, next| one.patch.lab == next.patch.lab) {
         let mut results = Vec::new();
@@ -82,7 +81,7 @@ fn summary(results: &[TestedPart]) -> String {
     )
 }
 
-fn check_variations(runner: &ZooRunner, names: &[String]) -> Result<String, Problem> {
+fn check_variations(runner: &ZooRunner, names: &[String]) -> Result<String> {
     let variations = runner.chosen(Kind::Correct, names)?;
     let mut accused = Vec::new();
     for variation in &variations {
@@ -96,7 +95,7 @@ fn check_variations(runner: &ZooRunner, names: &[String]) -> Result<String, Prob
             accused.extend((!result.has_passed).then_some(row));
         }
     }
-    Problem::of(&accused)?;
+    Error::of(&accused)?;
     Ok(format!("all {} correct variations pass", variations.len()))
 }
 

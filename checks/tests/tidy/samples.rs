@@ -46,7 +46,7 @@ fn false_samples(page: &Source, stored: &[StoredReport]) -> Vec<String> {
             let what = format!("this sample differs from its stored report: run `{REWRITE}`");
             findings.push(page.finding(same + 1, what));
         }
-        Err(finding) => findings.push(finding),
+        Err(finding) => findings.push(finding.message),
     }
     findings
 }

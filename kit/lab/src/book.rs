@@ -2,9 +2,8 @@
 
 mod pages;
 
-use crate::exit::CommandError;
 use crate::run::cargo::cannot_start;
-use course::{edition, root};
+use course::{Error, Result, edition, root};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{fs, io};
@@ -15,7 +14,7 @@ const MDBOOK_VERSION: &str = "0.5.4";
 const CHINESE_SEARCH_LIMIT: &str = "只能搜索英文页面。要查找中文，请在打印页使用浏览器的查找功能。";
 
 /// Builds the book. A warning from mdbook counts as a failure.
-pub fn book() -> Result<String, CommandError> {
+pub fn book() -> Result<String> {
     let target = edition().results_in("target".as_ref());
     let sources = root().join(&target).join("course/book");
     let _ = fs::remove_dir_all(&sources);
@@ -26,10 +25,7 @@ pub fn book() -> Result<String, CommandError> {
     let output = build.arg("--dest-dir").arg(root().join(&book)).output()?;
     let said = String::from_utf8_lossy(&output.stderr);
     if !output.status.success() || said.contains("WARN") || said.contains("ERROR") {
-        return Err(CommandError::kit_fault(format!(
-            "mdbook found a problem:\n{}",
-            said.trim_end()
-        )));
+        return Err(Error::kit_fault(format!("mdbook found a problem:\n{}", said.trim_end())));
     }
     mark_as_chinese(&root().join(&book).join("zh"))?;
     Ok(format!("The book: {}\n", book.join("index.html").display()))
@@ -52,7 +48,7 @@ fn mark_as_chinese(folder: &Path) -> io::Result<()> {
 
 /// Returns the tree whose `docs` are this edition's. Only a handout has another edition's pages
 /// side by side.
-fn tree_with_guide() -> Result<PathBuf, CommandError> {
+fn tree_with_guide() -> Result<PathBuf> {
     if edition().is_main() {
         return Ok(PathBuf::new());
     }
@@ -61,13 +57,13 @@ fn tree_with_guide() -> Result<PathBuf, CommandError> {
     let mut cargo = course::cargo();
     cargo.args(["run", "--package=staff", "handout"]).arg(&tree).current_dir(root());
     if !cargo.status().map_err(|error| cannot_start(&cargo, &error))?.success() {
-        return Err(CommandError::kit_fault(String::from("cannot make the pages: see above")));
+        return Err(Error::kit_fault(String::from("cannot make the pages: see above")));
     }
     Ok(tree)
 }
 
 /// Returns the mdbook on the path. If there is none, builds one into `target`, once.
-fn mdbook() -> Result<PathBuf, CommandError> {
+fn mdbook() -> Result<PathBuf> {
     let folder = root().join("target/mdbook").join(MDBOOK_VERSION);
     let own = folder.join("bin/mdbook");
     let runs = |program: &PathBuf| Command::new(program).arg("--version").output().is_ok();
@@ -88,7 +84,7 @@ fn mdbook() -> Result<PathBuf, CommandError> {
     cargo.args(["--debug", "--root"]).arg(folder);
     if !cargo.status().map_err(|error| cannot_start(&cargo, &error))?.success() {
         let problem = "mdbook is not installed and cannot be built: put it on the PATH";
-        return Err(CommandError::kit_fault(problem.to_owned()));
+        return Err(Error::kit_fault(problem.to_owned()));
     }
     Ok(own)
 }

@@ -1,11 +1,10 @@
 //! `lab cluster`: starts the learner's key/value service on this machine, if it is written.
 
-use crate::exit::{CommandError, Exit};
 use crate::other_programs::Program;
 use crate::progress::{Last, Progress};
 use crate::select::parts_of;
 use crate::tasks::{Task, open};
-use course::{Course, MAKE, Part, PartKey, edition, root};
+use course::{Course, Error, Exit, MAKE, Part, PartKey, Result, edition, root};
 use std::ffi::OsString;
 use std::path::Path;
 
@@ -20,14 +19,14 @@ pub fn service_part(course: &Course) -> Option<&Part> {
 
 /// Builds the programs of a cluster, and replaces this process with the one that starts the others.
 /// A later invocation deletes their links.
-pub fn cluster(course: &Course, arguments: &[OsString]) -> Result<Exit, CommandError> {
-    labos::require_unix("a real cluster")?;
+pub fn cluster(course: &Course, arguments: &[OsString]) -> Result<Exit> {
+    labos::require_unix("a real cluster").map_err(Error::usage)?;
     let no_cluster = || format!("the edition {} has no cluster on real machines", edition().name());
-    let service = service_part(course).ok_or_else(no_cluster)?;
+    let service = service_part(course).ok_or_else(no_cluster).map_err(Error::usage)?;
     let is_question =
         |word: &OsString| matches!(word.to_str(), Some("-h" | "--help" | "-V" | "--version"));
     if !arguments.iter().any(is_question) {
-        check_tasks(course, service)?;
+        check_tasks(course, service).map_err(Error::usage)?;
     }
     // The features are the crates of the service, which for `kvraft1` include `kvsrv1`.
     let features = if service.student_crate() == "kvraft1" { "kvraft1,kvsrv1" } else { "kvraft" };

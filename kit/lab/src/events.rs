@@ -3,12 +3,11 @@
 
 mod verdict;
 
-use crate::exit::{CommandError, Exit};
 use crate::findings::run_in;
 use crate::report::console::Console;
 use crate::text::{printable, without_controls};
 use crate::user_files;
-use course::{Run, SortedMap};
+use course::{Error, Exit, Result, Run, SortedMap};
 use std::fmt::Write;
 use std::path::Path;
 use trace::EventKind;
@@ -16,7 +15,7 @@ use trace::file::{self, Trace};
 use verdict::Verdict;
 
 /// Reads the file and prints a summary. The exit code says whether the run has failed.
-pub fn events(path: &Path) -> Result<Exit, CommandError> {
+pub fn events(path: &Path) -> Result<Exit> {
     let trace = read(path)?;
     let verdict = Verdict::of(&trace);
     let mut text = format!("{}{verdict}", summary(&trace));
@@ -35,10 +34,10 @@ pub fn events(path: &Path) -> Result<Exit, CommandError> {
     })
 }
 
-fn read(path: &Path) -> Result<Trace, CommandError> {
-    user_files::refuse_compressed(path)?;
+fn read(path: &Path) -> Result<Trace> {
+    user_files::refuse_compressed(path).map_err(Error::usage)?;
     let read = if path == Path::new("-") { file::read_standard_input() } else { file::read(path) };
-    Ok(read.map_err(|error| format!("{}: {error}", path.display()))?)
+    read.map_err(|error| format!("{}: {error}", path.display())).map_err(Error::usage)
 }
 
 fn summary(trace: &Trace) -> String {

@@ -2,18 +2,17 @@
 //! explanations with it.
 
 use crate::arguments::ExplainArguments;
-use crate::exit::CommandError;
 use crate::findings::KeptRun;
 use crate::select::check_known;
-use course::Course;
+use course::{Course, Error, Result};
 use serde_json::json;
 use std::path::Path;
 
-pub fn json(course: &Course, arguments: &ExplainArguments) -> Result<String, CommandError> {
+pub fn json(course: &Course, arguments: &ExplainArguments) -> Result<String> {
     let ExplainArguments { folder, test, sources } = arguments;
     check_known(course, test.as_slice())?;
     let missing = || format!("{} is not the folder of a kept run", folder.display());
-    let mut kept = KeptRun::in_folder(folder).ok_or_else(missing)?;
+    let mut kept = KeptRun::in_folder(folder).ok_or_else(missing).map_err(Error::usage)?;
     if let Some(sources) = sources {
         kept.sources.clone_from(sources);
     }
@@ -21,7 +20,7 @@ pub fn json(course: &Course, arguments: &ExplainArguments) -> Result<String, Com
     let parent = folder.parent().and_then(Path::file_name).unwrap_or_default().to_string_lossy();
     let test = test.as_deref().unwrap_or(&parent);
     if course.test(test).is_none() {
-        return Err(format!("unknown test {test}; name the run's test with --test").into());
+        return Err(Error::usage(format!("unknown test {test}; name the run's test with --test")));
     }
     let findings = explain::explain(&kept.evidence());
     let mut named: Vec<&str> = Vec::new();

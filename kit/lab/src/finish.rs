@@ -5,7 +5,6 @@ mod play;
 pub mod stages;
 
 use crate::arguments::TestArguments;
-use crate::exit::{CommandError, Exit};
 use crate::next::Level;
 use crate::position::{KEY_OF_WATCH, Need, Position, current_part};
 use crate::progress::{Finish, Last, Progress, tracked};
@@ -18,16 +17,12 @@ use crate::steps::Verdict;
 use crate::tasks::open;
 use crate::text::counted;
 use crate::{grading, kept_runs, next, solution};
-use course::{Course, Part, RunVerdict, root};
+use course::{Course, Error, Exit, Part, Result, RunVerdict, root};
 use play::{Play, Stop};
 use stages::Stage;
 use std::env;
 
-pub fn finish(
-    course: &Course,
-    arguments: &TestArguments,
-    invalid: &[InvalidFile],
-) -> Result<Exit, CommandError> {
+pub fn finish(course: &Course, arguments: &TestArguments, invalid: &[InvalidFile]) -> Result<Exit> {
     for part in parts(course, &arguments.selectors)? {
         let exit = finish_part(course, part, arguments, invalid)?;
         if exit != Exit::Passed {
@@ -39,7 +34,7 @@ pub fn finish(
 }
 
 /// Without words, this is the part that `lab next` is at.
-fn parts<'c>(course: &'c Course, words: &[String]) -> Result<Vec<&'c Part>, CommandError> {
+fn parts<'c>(course: &'c Course, words: &[String]) -> Result<Vec<&'c Part>> {
     if words.is_empty() {
         return Ok(vec![current_part(course)]);
     }
@@ -47,7 +42,7 @@ fn parts<'c>(course: &'c Course, words: &[String]) -> Result<Vec<&'c Part>, Comm
     for word in words {
         match course.parts_named(word) {
             lab if lab.len() > 1 && !lab[0].is_beyond() => parts.extend(lab),
-            _ => parts.push(part_named(course, word)?),
+            _ => parts.push(part_named(course, word).map_err(Error::usage)?),
         }
     }
     Ok(parts)
@@ -58,7 +53,7 @@ fn finish_part(
     part: &Part,
     arguments: &TestArguments,
     invalid: &[InvalidFile],
-) -> Result<Exit, CommandError> {
+) -> Result<Exit> {
     let code = code_of(part);
     let position = Position::in_own_crate(course, part)?;
     if let Some(exit) = stop_at_unfinished_step(&position, &code)? {
@@ -109,7 +104,7 @@ fn finish_part(
 }
 
 /// Prints what keeps the part from being tested, if anything does.
-fn stop_at_unfinished_step(position: &Position, code: &str) -> Result<Option<Exit>, CommandError> {
+fn stop_at_unfinished_step(position: &Position, code: &str) -> Result<Option<Exit>> {
     let part = position.part;
     position.remember(code.to_owned())?;
     if position.lacks_unit_tests {

@@ -3,7 +3,6 @@
 //! While a step needs work, the hints are those of that [`step`].
 
 use crate::arguments::Place;
-use crate::exit::{CommandError, Exit};
 use crate::findings::{KeptRun, run_in};
 use crate::guide::{Page, strip_markdown, words_of_step};
 use crate::kept_runs;
@@ -21,7 +20,10 @@ use crate::sources::save_times;
 use crate::steps::{check_number, is_reached, with_tasks};
 use crate::tasks::{Task, open};
 use crate::text::{printable, wrapped};
-use course::{Cause, CauseKind, Course, Hint, MAKE, Part, Run, RunVerdict, Test, edition, root};
+use course::{
+    Cause, CauseKind, Course, Error, Exit, Hint, MAKE, Part, Result, Run, RunVerdict, Test,
+    edition, root,
+};
 use explain::Language;
 use std::slice::from_ref;
 use textwrap::core::display_width;
@@ -30,26 +32,21 @@ mod mistakes;
 mod step;
 
 /// Returns the hints for the tests that the words name, or else for the learner's position.
-pub fn of(
-    course: &Course,
-    words: &[String],
-    place: &Place,
-    level: u32,
-) -> Result<String, CommandError> {
+pub fn of(course: &Course, words: &[String], place: &Place, level: u32) -> Result<String> {
     if !words.is_empty() {
         return of_tests(course, words, level);
     }
-    let part = place.part_in(course)?.unwrap_or_else(|| current_part(course));
+    let part = place.part_in(course).map_err(Error::usage)?.unwrap_or_else(|| current_part(course));
     if let Some(number) = place.step {
-        check_number(part, number)?;
+        check_number(part, number).map_err(Error::usage)?;
         if let Some(test) = &place.unit_test {
             return Ok(step::hint(part, number, Some(test), level, language_of_user()));
         }
         return Ok(of_step(part, number, failure_in_step(part, number)?.as_ref(), level));
     }
     if let Some(step) = kept_runs::failed_step().filter(|_| place.part.is_none()) {
-        let part = part_named(course, &step.part)?;
-        check_number(part, step.number)?;
+        let part = part_named(course, &step.part).map_err(Error::usage)?;
+        check_number(part, step.number).map_err(Error::usage)?;
         return Ok(of_step(part, step.number, Some(&step.failure), level));
     }
     // A learner who has turned to a part on request has left the other failures behind.
@@ -64,8 +61,8 @@ pub fn of(
         if let Some(test) = current.graded_test.filter(|it| progress.failure_of(it).is_some()) {
             return of_tests(course, &[test], level);
         }
-        let part = part_named(course, &current.part)?;
-        check_number(part, current.number)?;
+        let part = part_named(course, &current.part).map_err(Error::usage)?;
+        check_number(part, current.number).map_err(Error::usage)?;
         return Ok(of_step(part, current.number, current.failure.as_ref(), level));
     }
     let latest = kept_runs::latest_test_and_run().map(|(test, _)| test);
@@ -102,10 +99,10 @@ fn failure_since_last_save() -> Option<String> {
     kept_runs::latest_test_and_run().map(|(test, _)| test).filter(|_| is_meant)
 }
 
-fn of_tests(course: &Course, words: &[String], level: u32) -> Result<String, CommandError> {
+fn of_tests(course: &Course, words: &[String], level: u32) -> Result<String> {
     let tests = select(course, words)?;
     let progress = Progress::kept();
-    let texts: Result<Vec<String>, CommandError> =
+    let texts: Result<Vec<String>> =
         tests.iter().map(|it| hint(course, it, level, &progress, language_of_user())).collect();
     Ok(texts?.join("\n"))
 }
@@ -116,11 +113,11 @@ fn hint(
     level: u32,
     progress: &Progress,
     language: Language,
-) -> Result<String, CommandError> {
+) -> Result<String> {
     let pages = pages(course, part, language);
     let Some(page) = pages.first() else {
         let message = format!("the guide has no page for {}", part.name);
-        return Err(CommandError { exit: Exit::KitFault, message });
+        return Err(Error { exit: Exit::KitFault, message });
     };
     let name = &test.name;
     let failure = progress.failure_of(name).unwrap_or_default();

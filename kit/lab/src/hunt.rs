@@ -10,7 +10,6 @@ mod unsafe_steps;
 
 use crate::arguments::StressArguments;
 use crate::diagnose::Inquiry;
-use crate::exit::{CommandError, Exit};
 use crate::progress::{Last, Progress};
 use crate::report::console::Console;
 use crate::report::diagnosis::{Section, draw_sections};
@@ -28,14 +27,14 @@ use crate::session::{BuildOutput, RunLoop, Session, selected};
 use crate::sources::code_version;
 use crate::stress::{lock_folder, setup};
 use crate::text::counted;
-use course::{Course, MAKE, Run, RunShare, RunVerdict, root};
+use course::{Course, Error, Exit, MAKE, Result, Run, RunShare, RunVerdict, root};
 use std::fs;
 use std::time::{Duration, Instant};
 
-pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit, CommandError> {
+pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit> {
     let StressArguments { tests, modes, time, share, .. } = arguments;
     let selected = selected(course, tests)?;
-    let json = open_json(tests.json.as_deref())?;
+    let json = open_json(tests.json.as_deref()).map_err(Error::usage)?;
     let session = Session::begin(tests, selected)?;
     let is_optimized = tests.optimized == Some(true);
     let mut built = session.build(Profile::optimized_if(is_optimized))?;
@@ -125,7 +124,7 @@ fn first_warning(session: &Session, built: &BuildOutput, results: &Results) -> S
 
 /// Switches to the optimized build. The old one stays if the sources no longer have the hash
 /// `code`, because a hunt is about one version of them.
-fn optimize(session: &Session, built: &mut BuildOutput, code: &str) -> Result<(), CommandError> {
+fn optimize(session: &Session, built: &mut BuildOutput, code: &str) -> Result<()> {
     let cargo = Cargo::new(&session.interrupt);
     let optimized = cargo.build_tests(&session.tests, Profile::Optimized, &built.artifacts);
     if code_version::hash(root())? != code {
@@ -172,7 +171,7 @@ fn shrink_and_report(
     test: &mut TestResults,
     is_repeating: bool,
     console: &mut Console,
-) -> Result<String, CommandError> {
+) -> Result<String> {
     let (selected, began) = (*test.selected(), Instant::now());
     let (mut run, shrunk) =
         shrinker::shrink(session, built, &selected, test.runs[0].clone(), is_repeating, console)?;

@@ -1,6 +1,5 @@
 //! Finds the files that the runner keeps, for the commands that show them.
 
-use crate::exit::CommandError;
 use crate::language::say;
 use crate::run::artifacts::Artifacts;
 use crate::run::artifacts::RunId;
@@ -8,14 +7,14 @@ use crate::run::cargo::Cargo;
 use crate::run::interrupt::Interrupt;
 use crate::run::unit_tests::FailedStep;
 use crate::sources::save_times;
-use course::{MAKE, root};
+use course::{Error, MAKE, Result, root};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 const FAILED_STEP_FILE: &str = "failed-step.json";
 
 /// Returns the folder in which the runner keeps the files of runs.
-pub fn folder() -> Result<PathBuf, CommandError> {
+pub fn folder() -> Result<PathBuf> {
     Ok(Artifacts::folder_in(&Cargo::new(&Interrupt::default()).target_directory()?))
 }
 
@@ -47,10 +46,10 @@ pub fn latest_test_and_run() -> Option<(String, String)> {
     Some((name(run.parent()?)?, name(&run)?))
 }
 
-pub fn latest() -> Result<PathBuf, CommandError> {
+pub fn latest() -> Result<PathBuf> {
     let latest = Artifacts::latest_in(&folder()?);
     if let Some(FailedStep { part, number, .. }) = failed_step() {
-        return Err(CommandError::from(say!(
+        return Err(Error::usage(say!(
             "the last diagnosis is about a unit test of {part}, step {number}, which keeps no run. \
              Try {MAKE} hint",
             "最近一份诊断针对的是 {part} 第 {number} 步的单元测试，它没有保留运行。请试试 {MAKE} hint"
@@ -58,7 +57,7 @@ pub fn latest() -> Result<PathBuf, CommandError> {
     }
     let nothing =
         String::from("there is no failure to show: repeat this command after a test has failed");
-    if latest.exists() { Ok(latest) } else { Err(nothing.into()) }
+    if latest.exists() { Ok(latest) } else { Err(Error::usage(nothing)) }
 }
 
 /// Makes a step test the subject of commands without arguments, until another run is kept.

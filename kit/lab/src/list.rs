@@ -1,7 +1,6 @@
 //! `lab list` prints the parts of the course with their tests, and `lab tasks` the open tasks of a
 //! part.
 
-use crate::exit::CommandError;
 use crate::guide::{Page, title_of_step};
 use crate::progress::Progress;
 use crate::report::terminal;
@@ -9,15 +8,17 @@ use crate::select::parts_of;
 use crate::steps;
 use crate::tasks::{Task, invalid_files, open};
 use crate::text::{counted, short, wrapped};
-use course::{Course, MAKE, Part, StepRow, format_points, root};
+use course::{Course, Error, MAKE, Part, Result, StepRow, format_points, root};
 use std::fmt::Write;
 
-pub fn tasks(course: &Course, words: &[String]) -> Result<String, CommandError> {
+pub fn tasks(course: &Course, words: &[String]) -> Result<String> {
     let mut parts: Vec<&Part> = Vec::new();
     for word in words {
         let named = course.parts_named(word);
         if named.is_empty() {
-            return Err(format!("unknown part {word}; `{MAKE} list` shows all parts").into());
+            return Err(Error::usage(format!(
+                "unknown part {word}; `{MAKE} list` shows all parts"
+            )));
         }
         parts.extend(named);
     }

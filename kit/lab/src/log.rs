@@ -2,7 +2,6 @@
 //! the run that failed last.
 
 use crate::arguments::LogArguments;
-use crate::exit::{CommandError, Exit};
 use crate::findings::run_in;
 use crate::kept_runs::folder;
 use crate::report::{color, terminal};
@@ -11,7 +10,7 @@ use crate::step_notes;
 use crate::text::without_controls;
 use crate::user_files;
 use course::settings::{self, Invalid, Row};
-use course::{Course, SortedMap, SortedSet};
+use course::{Course, Error, Exit, Result, SortedMap, SortedSet};
 use std::borrow::Cow;
 use std::fmt::Display;
 use std::fs::File;
@@ -25,7 +24,7 @@ use viewer::{Columns, Entry};
 mod follow;
 mod loops;
 
-pub fn log(course: &Course, arguments: LogArguments) -> Result<Exit, CommandError> {
+pub fn log(course: &Course, arguments: LogArguments) -> Result<Exit> {
     // If the reader closes the pipe (`lab log | head`), printing stops. This is not an error.
     let printed = match arguments.follow {
         true => follow::follow(&folder()?, &arguments),
@@ -54,8 +53,8 @@ impl Log {
     }
 }
 
-fn read(path: &Path) -> Result<Log, CommandError> {
-    let problem = |what: &dyn Display| CommandError::from(format!("{}: {what}", path.display()));
+fn read(path: &Path) -> Result<Log> {
+    let problem = |what: &dyn Display| Error::usage(format!("{}: {what}", path.display()));
     if path == Path::new("-") {
         let log = lines(stdin().lock());
         return match &log.problem {
@@ -70,7 +69,7 @@ fn read(path: &Path) -> Result<Log, CommandError> {
         }
         false => path.to_owned(),
     };
-    user_files::refuse_compressed(&file)?;
+    user_files::refuse_compressed(&file).map_err(Error::usage)?;
     if !is_trace(&file).map_err(|error| problem(&error))? {
         let log = File::open(&file).map_err(|error| problem(&error))?;
         let mut log = lines(BufReader::new(log));
@@ -165,8 +164,8 @@ fn is_server_name(word: &str) -> bool {
     })
 }
 
-fn print(log: Log, mut arguments: LogArguments) -> Result<io::Result<()>, CommandError> {
-    arguments.check(&log)?;
+fn print(log: Log, mut arguments: LogArguments) -> Result<io::Result<()>> {
+    arguments.check(&log).map_err(Error::usage)?;
     // Entries after the failure only show how the servers are stopped.
     let failure = log.entries.iter().position(|entry| entry.topic == "violation");
     let end = failure.filter(|_| !arguments.shows_all()).map_or(log.entries.len(), |at| at + 1);

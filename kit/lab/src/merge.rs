@@ -1,7 +1,6 @@
 //! `lab merge`: merges the results of `lab stress` or `lab hunt` from several machines, each of
 //! which ran one share, and lists the missing shares.
 
-use crate::exit::{CommandError, Exit};
 use crate::report::color::Colors;
 use crate::report::console::Console;
 use crate::report::json_file::open_json;
@@ -9,17 +8,18 @@ use crate::report::table::table;
 use crate::report::{stress as report, terminal};
 use crate::run::results::{Results, RunSetup, TestResults};
 use crate::text::printable;
-use course::{MAKE, Mode, RunShare, path_in_command};
+use course::{Error, Exit, MAKE, Mode, Result, RunShare, path_in_command};
 use std::path::{Path, PathBuf};
 
 const MAX_LISTED_SHARES: usize = 20;
 
-pub fn merge(files: &[PathBuf], json: Option<&Path>) -> Result<Exit, CommandError> {
+pub fn merge(files: &[PathBuf], json: Option<&Path>) -> Result<Exit> {
     let shares = files.iter().map(|file| Ok((file.as_path(), Results::read(file)?)));
-    let shares: Vec<(&Path, Results)> = shares.collect::<Result<_, String>>()?;
+    let shares: Vec<(&Path, Results)> =
+        shares.collect::<Result<_, String>>().map_err(Error::usage)?;
     let files = Vec::from_iter(shares.iter().map(|(file, results)| (results.share, *file)));
-    let whole = merge_all(shares)?;
-    if let Some(json) = open_json(json)? {
+    let whole = merge_all(shares).map_err(Error::usage)?;
+    if let Some(json) = open_json(json).map_err(Error::usage)? {
         json.write(&whole)?;
     }
     let colors = Colors::for_stdout();

@@ -3,13 +3,12 @@
 
 pub mod captions;
 
-use crate::exit::CommandError;
 use crate::language::language_of_user;
 use crate::run::artifacts::REPORT_FILE;
 use crate::run::origin::Origin;
 use crate::text::printable_up_to;
 use crate::{step_notes, user_files};
-use course::{Run, RunVerdict, Test, root};
+use course::{Result, Run, RunVerdict, Test, root};
 use std::fs;
 use std::path::{Path, PathBuf};
 use viewer::diagnosis::Diagnosis;
@@ -55,7 +54,7 @@ pub fn page_of(source: &Path) -> PathBuf {
     if source.is_dir() { source.join(PICTURE_FILE) } else { source.with_extension("html") }
 }
 
-pub fn write(mut picture: Picture, source: &Path) -> Result<PathBuf, CommandError> {
+pub fn write(mut picture: Picture, source: &Path) -> Result<PathBuf> {
     let page = page_of(source);
     if !picture.commentary.has_passed {
         picture.failure = fs::read_to_string(source.join(REPORT_FILE)).ok().and_then(first_line);

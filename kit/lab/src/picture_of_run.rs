@@ -5,7 +5,6 @@ mod scenario;
 
 use crate::arguments::ShownRun;
 use crate::diagnose::Inquiry;
-use crate::exit::{CommandError, Exit};
 use crate::findings::run_in;
 use crate::language::language_of_user;
 use crate::other_programs::Program;
@@ -16,7 +15,7 @@ use crate::run::origin::Origin;
 use crate::select::select;
 use crate::session::Session;
 use crate::{shown_run, step_notes, user_files};
-use course::{Course, Run, RunVerdict, root};
+use course::{Course, Error, Exit, Result, Run, RunVerdict, root};
 use explain::Language;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
@@ -24,15 +23,18 @@ use std::slice::from_ref;
 use viewer::Picture;
 
 /// Draws a file or the folder of a run. Returns the path of the page.
-pub fn picture(course: &Course, shown: &ShownRun) -> Result<PathBuf, CommandError> {
+pub fn picture(course: &Course, shown: &ShownRun) -> Result<PathBuf> {
     let path = &shown_run::find(course, shown)?;
     if path == Path::new("-") {
         let problem = "a picture is written next to its file: save the input, and name that file";
-        return Err(String::from(problem).into());
+        return Err(Error::usage(problem));
     }
-    user_files::refuse_compressed(path)?;
-    let mut picture =
-        if may_be_history(path) { check_history(path)? } else { Picture::read(path)? };
+    user_files::refuse_compressed(path).map_err(Error::usage)?;
+    let mut picture = if may_be_history(path) {
+        check_history(path)?
+    } else {
+        Picture::read(path).map_err(Error::usage)?
+    };
     let folder = if path.file_name() == Some(trace::file::NAME.as_ref()) {
         &path.with_file_name("")
     } else {
@@ -74,7 +76,7 @@ fn diagnose(
     origin: Option<&Origin>,
     folder: &Path,
     run: &Run,
-) -> Result<Diagnosis, CommandError> {
+) -> Result<Diagnosis> {
     if let Some(kept) = Diagnosis::kept_in(folder, language_of_user()) {
         return Ok(kept);
     }
@@ -103,19 +105,21 @@ fn may_be_history(path: &Path) -> bool {
 }
 
 /// Lets the checker read a history in any of its formats, and returns the picture of its view.
-fn check_history(path: &Path) -> Result<Picture, CommandError> {
+fn check_history(path: &Path) -> Result<Picture> {
     let mut linear = Program::build("linear", "linear")?;
     let view = linear.artifacts.invocation_folder.join("view.json");
     linear.command.arg("--view").arg(&view).arg("--").arg(path).stdout(Stdio::null());
     let status = linear.command.status().map_err(|error| linear.cannot_start(&error))?;
     if view.exists() {
-        return Ok(Picture::read(&view)?);
+        return Ok(Picture::read(&view).map_err(Error::usage)?);
     }
     let path = path.display();
     if status.code() == Some(Exit::Usage.code().into()) {
-        return Err(format!("{path} contains no events or history to draw: see above").into());
+        return Err(Error::usage(format!(
+            "{path} contains no events or history to draw: see above"
+        )));
     }
-    Err(CommandError::kit_fault(format!("the checker of {path} ended with {status}")))
+    Err(Error::kit_fault(format!("the checker of {path} ended with {status}")))
 }
 
 #[test]

@@ -10,7 +10,6 @@ pub use recorded::replay_and_keep;
 
 use crate::arguments::TestArguments;
 use crate::diagnose::Inquiry;
-use crate::exit::{CommandError, Exit};
 use crate::kept_runs;
 use crate::progress::Progress;
 use crate::report::color::Colors;
@@ -30,8 +29,8 @@ use crate::session::Session;
 use crate::test::test;
 use crate::text::{counted, short, without_controls};
 use course::{
-    ChoicesFile, ChoicesHeader, Course, MAKE, Mode, RecordFile, Run, RunVerdict, SeedLog, Seeds,
-    TestRequest,
+    ChoicesFile, ChoicesHeader, Course, Error, Exit, MAKE, Mode, RecordFile, Result, Run,
+    RunVerdict, SeedLog, Seeds, TestRequest,
 };
 use notes::{
     dropped_choices_note, earlier_failure_note, final_summary, origin_lines, whole_report,
@@ -49,21 +48,21 @@ const MAX_LOG_LINES: usize = 500;
 const SHRINK_RESULT_FILES: [&str; 2] = [SHRUNK_FILE, PASSING_FILE];
 pub const SHRUNK_FILE: &str = "shrunk.json";
 
-fn usage_error() -> CommandError {
-    CommandError::from(course::translated(&format!(
+fn usage_error() -> Error {
+    Error::usage(course::translated(&format!(
         "replay needs one test and its seed: {MAKE} replay TEST=figure_8_2c SEED=417 (without \
          them, it replays the last failure)"
     )))
 }
 
-fn no_failure_error() -> CommandError {
-    CommandError::from(format!(
+fn no_failure_error() -> Error {
+    Error::usage(format!(
         "no failure has been recorded yet: repeat this command after a test has failed, or name a \
          test and its seed, as in {MAKE} replay TEST=name SEED=417"
     ))
 }
 
-pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit, CommandError> {
+pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit> {
     let is_last = arguments.choices.is_none()
         && arguments.request.seeds.is_none()
         && last_kept(course, &arguments.selectors, CHOICES_FILE).is_none();
@@ -91,7 +90,7 @@ pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit, Comman
         return Err(usage_error());
     };
     let selected = *selected;
-    let json = open_json(arguments.json.as_deref())?;
+    let json = open_json(arguments.json.as_deref()).map_err(Error::usage)?;
     let session = Session::begin(arguments, tests)?;
     let mut results = Results::new(&session.tests, Mode::Sim, 1);
     let replay = Replay { session: &session, selected, seeds, shrunk_from: *shrunk_from };
@@ -106,10 +105,7 @@ pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit, Comman
 }
 
 /// Simulates one seed of one test with its whole log, without a report. Returns the run's folder.
-pub fn simulate_and_keep(
-    course: &Course,
-    arguments: &TestArguments,
-) -> Result<PathBuf, CommandError> {
+pub fn simulate_and_keep(course: &Course, arguments: &TestArguments) -> Result<PathBuf> {
     let session = Session::begin(arguments, select(course, &arguments.selectors)?)?;
     let ([selected], Some(seeds)) = (session.tests.as_slice(), arguments.request.seeds) else {
         return Err(usage_error());
@@ -117,7 +113,8 @@ pub fn simulate_and_keep(
     let built = session.build(session.profile())?;
     let played = session.runner(&built).simulate_with_log(selected, seeds)?;
     let played = played.filter(|played| played.result.verdict != RunVerdict::Stopped);
-    let files = played.ok_or(String::from("the simulation was stopped"))?.files;
+    let files =
+        played.ok_or(String::from("the simulation was stopped")).map_err(Error::usage)?.files;
     Ok(built.artifacts.replace(files, &RunId::simulated(&selected.test.name, seeds.last()))?)
 }
 
@@ -132,13 +129,13 @@ struct Replay<'r> {
 
 impl Replay<'_> {
     /// Adds the run to the results, and returns the text to print.
-    fn run(&self, results: &mut Results) -> Result<String, CommandError> {
+    fn run(&self, results: &mut Results) -> Result<String> {
         let has_real_threads = self.session.arguments.request.simulation.has_real_threads();
         let profile = if has_real_threads { Profile::Debugger } else { self.session.profile() };
         self.run_in(profile, results)
     }
 
-    fn run_in(&self, profile: Profile, results: &mut Results) -> Result<String, CommandError> {
+    fn run_in(&self, profile: Profile, results: &mut Results) -> Result<String> {
         let built = self.session.build(profile)?;
         results.began = Instant::now();
         let mut runner = self.session.runner(&built);
@@ -219,7 +216,7 @@ impl Replay<'_> {
     }
 
     /// Returns the command lines for two debuggers if `BACKEND=threads` is set, or else nothing.
-    fn debugger_commands(&self, runner: &Runner) -> Result<String, CommandError> {
+    fn debugger_commands(&self, runner: &Runner) -> Result<String> {
         if !self.session.arguments.request.simulation.has_real_threads() {
             return Ok(String::new());
         }
@@ -240,7 +237,7 @@ fn debugger_commands(process: &TestProcess) -> String {
 pub fn with_choices(
     course: &Course,
     mut arguments: TestArguments,
-) -> Result<(TestArguments, Option<u64>), CommandError> {
+) -> Result<(TestArguments, Option<u64>)> {
     if arguments.choices.is_none() && arguments.request.seeds.is_none() {
         arguments.choices = last_kept(course, &arguments.selectors, CHOICES_FILE);
     }
@@ -253,7 +250,7 @@ pub fn with_choices(
         }
         return Ok((arguments, None));
     };
-    let header = ChoicesFile::read(file)?.header;
+    let header = ChoicesFile::read(file).map_err(Error::usage)?.header;
     let is_other = |given: &Seeds| *given != Seeds::one(header.seed);
     if arguments.selectors.iter().any(|given| !header.test.starts_with(given.as_str()))
         || arguments.request.seeds.as_ref().is_some_and(is_other)
@@ -262,11 +259,11 @@ pub fn with_choices(
         let ChoicesHeader { test, seed, .. } = &header;
         let file = file.display();
         let message = "leave out TEST and SEED";
-        return Err(
-            format!("{file} contains the choices of {test} with seed {seed}: {message}").into()
-        );
+        return Err(Error::usage(format!(
+            "{file} contains the choices of {test} with seed {seed}: {message}"
+        )));
     }
-    let simulation = header.simulation()?;
+    let simulation = header.simulation().map_err(Error::usage)?;
     arguments.request.simulation = simulation.on_backend_of(&arguments.request.simulation);
     arguments.request.mode = Mode::Sim;
     // The seed alone does not generate a scenario that a hunt has shrunk. In another release, it
@@ -280,12 +277,14 @@ pub fn with_choices(
     arguments.selectors = vec![header.test];
     arguments.request.seeds = Some(Seeds::one(header.seed));
     // The path must be absolute, because the process that reads the file runs in another directory.
-    arguments.choices = Some(labos::files::canonical(file).map_err(|error| error.to_string())?);
+    arguments.choices = Some(
+        labos::files::canonical(file).map_err(|error| error.to_string()).map_err(Error::usage)?,
+    );
     Ok((arguments, header.shrunk_from))
 }
 
 /// Returns a file with the scenario that these choices belong to.
-fn stored_scenario(choices: &Path, header: &ChoicesHeader) -> Result<PathBuf, CommandError> {
+fn stored_scenario(choices: &Path, header: &ChoicesHeader) -> Result<PathBuf> {
     let mut file = choices.with_file_name(scenario::FILE_NAME);
     let is_in_its_folder = choices.file_name() == Some(CHOICES_FILE.as_ref()) && file.is_file();
     if let Some(text) = header.scenario.as_ref().filter(|_| !is_in_its_folder) {
@@ -296,10 +295,10 @@ fn stored_scenario(choices: &Path, header: &ChoicesHeader) -> Result<PathBuf, Co
     }
     let advice = "this record does not contain its scenario, so copy its whole folder";
     let missing = |error| format!("cannot read {}: {error}; {advice}", file.display());
-    Ok(labos::files::canonical(&file).map_err(missing)?)
+    labos::files::canonical(&file).map_err(missing).map_err(Error::usage)
 }
 
-fn last_simulated(arguments: &TestArguments) -> Result<(String, u64), CommandError> {
+fn last_simulated(arguments: &TestArguments) -> Result<(String, u64)> {
     if kept_runs::failed_step().is_some() {
         kept_runs::latest()?;
     }

@@ -1,11 +1,10 @@
 //! The student's scenarios in the folder `scenarios`. Each file becomes a test of the course, which
 //! the hunt of its part plays. `lab keep` adds the scenario of the last failure to the folder.
 
-use crate::exit::CommandError;
 use crate::kept_runs;
 use crate::run::artifacts::{RUNNING_PREFIX, cannot_write};
 use crate::text::{printable, short};
-use course::{Course, MAKE, SortedMap, SortedSet, edition, our_part, sorted};
+use course::{Course, Error, MAKE, Result, SortedMap, SortedSet, edition, our_part, sorted};
 use scenario::{Part, Scenario};
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read, Write};
@@ -301,7 +300,7 @@ pub fn refuse_named(invalid: &[InvalidFile], words: &[String]) -> Result<(), Str
 }
 
 /// The scenario that a hunt has shrunk, unless another scenario has failed since.
-fn last_failed_scenario() -> Result<PathBuf, CommandError> {
+fn last_failed_scenario() -> Result<PathBuf> {
     let shrunk = kept_runs::folder()?.join(LAST_SHRUNK_FILE);
     let modified = |file: &Path| fs::metadata(file).and_then(|it| it.modified()).ok();
     let failed = kept_runs::latest().ok().map(|run| run.join(scenario::FILE_NAME));
@@ -309,19 +308,20 @@ fn last_failed_scenario() -> Result<PathBuf, CommandError> {
 }
 
 /// Copies the scenario of the last failure to the student's folder. Returns the text to print.
-pub fn keep(course: &Course, name: &str, workspace: &Path) -> Result<String, CommandError> {
+pub fn keep(course: &Course, name: &str, workspace: &Path) -> Result<String> {
     let name = name.strip_suffix(".txt").unwrap_or(name);
-    check_name(course, name)?;
+    check_name(course, name).map_err(Error::usage)?;
     let last = last_failed_scenario()?;
     if !last.exists() {
         let nothing = course::translated(&format!(
             "nothing to keep: a hunt must fail first, as in {MAKE} hunt-2B"
         ));
-        return Err(nothing.into());
+        return Err(Error::usage(nothing));
     }
     let unreadable = |problem| format!("cannot keep {}:{problem}", short(&last).display());
-    let scenario = read(&last).map_err(unreadable)?;
-    let text = fs::read(&last).map_err(|error| unreadable(format!(" {error}")))?;
+    let scenario = read(&last).map_err(unreadable).map_err(Error::usage)?;
+    let text =
+        fs::read(&last).map_err(|error| unreadable(format!(" {error}"))).map_err(Error::usage)?;
     let (folder, part) = (workspace.join(edition().own(FOLDER)), scenario.part.name);
     let file = folder.join(format!("{name}.txt"));
     let path = short(&file).display().to_string();
@@ -331,9 +331,9 @@ pub fn keep(course: &Course, name: &str, workspace: &Path) -> Result<String, Com
             "kept {path}; commit it with your code (docs/setup.md#commit-your-work)\n\
              {MAKE} sim-{part} plays it from now on, and {MAKE} sim TEST={name} plays it alone\n"
         )),
-        Err(error) if error.kind() == ErrorKind::AlreadyExists => {
-            Err(format!("{path} already exists: choose another NAME, or delete the file").into())
-        }
+        Err(error) if error.kind() == ErrorKind::AlreadyExists => Err(Error::usage(format!(
+            "{path} already exists: choose another NAME, or delete the file"
+        ))),
         Err(error) => Err(cannot_write(&file, &error).into()),
     }
 }

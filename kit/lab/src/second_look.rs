@@ -13,7 +13,6 @@ mod words;
 pub use words::turned_off;
 
 use crate::arguments::TestArguments;
-use crate::exit::{CommandError, Exit};
 use crate::language::say;
 use crate::look::{Look, inputs_of};
 use crate::report::console::Console;
@@ -23,7 +22,7 @@ use crate::run::marks::{is_built_in_background, is_kit_compiled};
 use crate::run::profile::Profile;
 use crate::select::SelectedTest;
 use crate::sources::is_unedited_reference;
-use course::{Course, Part};
+use course::{Course, Error, Exit, Part, Result};
 use search::{Search, Shown};
 
 /// A look that is due if the part's graded tests pass.
@@ -36,7 +35,7 @@ pub struct DueLook<'c> {
 /// A look, or the reason why it has no result.
 pub struct TakenLook<'c> {
     pub part: &'c Part,
-    pub result: Result<Look, CommandError>,
+    pub result: Result<Look>,
 }
 
 impl<'c> DueLook<'c> {
@@ -77,7 +76,7 @@ impl<'c> DueLook<'c> {
         graded: &TestArguments,
         tests: &[SelectedTest],
         interrupt: &Interrupt,
-    ) -> Result<(Look, Option<Shown>), CommandError> {
+    ) -> Result<(Look, Option<Shown>)> {
         let part = self.part;
         let is_optimized = Profile::of(graded, tests) == Profile::Optimized
             || graded.optimized.unwrap_or_else(|| is_optimized_build_ready(part));
@@ -102,12 +101,12 @@ impl<'c> DueLook<'c> {
     }
 
     /// The look compiles again, so after an edit it would not test the code that has passed.
-    fn check_inputs(&self) -> Result<(), CommandError> {
+    fn check_inputs(&self) -> Result<()> {
         if inputs_of(self.part) == self.inputs {
             return Ok(());
         }
         let message = say!("the code has changed since the tests began", "测试开始之后代码有改动");
-        Err(CommandError { exit: Exit::Undecided, message })
+        Err(Error { exit: Exit::Undecided, message })
     }
 }
 

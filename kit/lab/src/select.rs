@@ -1,8 +1,7 @@
 //! Finds the tests that the user selected. Each word on the command line is a part ("2A"), a lab
 //! ("2"), a test, or the start of a test's name.
 
-use crate::exit::CommandError;
-use course::{Course, MAKE, Part, SortedSet, Test};
+use course::{Course, Error, MAKE, Part, Result, SortedSet, Test};
 
 #[derive(Debug, Clone, Copy)]
 pub struct SelectedTest<'c> {
@@ -11,10 +10,7 @@ pub struct SelectedTest<'c> {
 }
 
 /// Returns the tests that `words` name, each once, in course order.
-pub fn select<'c>(
-    course: &'c Course,
-    words: &[String],
-) -> Result<Vec<SelectedTest<'c>>, CommandError> {
+pub fn select<'c>(course: &'c Course, words: &[String]) -> Result<Vec<SelectedTest<'c>>> {
     if words.is_empty() {
         return Err(unknown_word_error(course, None));
     }
@@ -67,11 +63,7 @@ pub fn with_earlier_parts<'c>(course: &'c Course, part: &'c Part) -> Vec<&'c Par
 
 /// Refuses tests that do not belong to a part or lab: `make test-3A TEST=figure_8_2c` contradicts
 /// itself.
-pub fn check_all_in_part(
-    course: &Course,
-    part: &str,
-    tests: &[SelectedTest],
-) -> Result<(), CommandError> {
+pub fn check_all_in_part(course: &Course, part: &str, tests: &[SelectedTest]) -> Result<()> {
     let parts = course.parts_named(part);
     let is_of_other = |it: &&SelectedTest| {
         let name = if it.test.scenario.is_some() { it.part.in_course() } else { &it.part.name };
@@ -80,14 +72,14 @@ pub fn check_all_in_part(
     match tests.iter().find(is_of_other) {
         None => Ok(()),
         Some(SelectedTest { part: its, test }) => {
-            Err(format!("{} belongs to {}, not to {part}", test.name, its.name).into())
+            Err(Error::usage(format!("{} belongs to {}, not to {part}", test.name, its.name)))
         }
     }
 }
 
 /// Returns the tests that can run with each server in its own process. Prints which parts are left
 /// out, and why. If no test remains, this is an error.
-pub fn runnable_in_processes(tests: Vec<SelectedTest>) -> Result<Vec<SelectedTest>, CommandError> {
+pub fn runnable_in_processes(tests: Vec<SelectedTest>) -> Result<Vec<SelectedTest>> {
     let (ours, left): (Vec<_>, Vec<_>) =
         tests.into_iter().partition(|it| it.part.in_one_process.is_none());
     let reasons = left.iter().map(|SelectedTest { part, .. }| {
@@ -97,7 +89,7 @@ pub fn runnable_in_processes(tests: Vec<SelectedTest>) -> Result<Vec<SelectedTes
     let reasons: SortedSet<String> = reasons.collect();
     let reasons = reasons.into_iter().collect::<Vec<_>>().join("\n");
     if ours.is_empty() {
-        return Err(reasons.into());
+        return Err(Error::usage(reasons));
     }
     if !reasons.is_empty() {
         eprintln!("{reasons}");
@@ -111,7 +103,7 @@ pub fn is_known(course: &Course, word: &str) -> bool {
 }
 
 /// Refuses a word that selects no test, with a suggestion, as [`select`] does.
-pub fn check_known(course: &Course, words: &[String]) -> Result<(), CommandError> {
+pub fn check_known(course: &Course, words: &[String]) -> Result<()> {
     match words.iter().find(|word| !is_known(course, word)) {
         Some(word) => Err(unknown_word_error(course, Some(word))),
         None => Ok(()),
@@ -198,15 +190,18 @@ fn missing_hunt(course: &Course, word: &str) -> Option<String> {
 }
 
 /// Refuses a word that names no part and no test, or a missing word, and suggests valid words.
-fn unknown_word_error(course: &Course, word: Option<&str>) -> CommandError {
+fn unknown_word_error(course: &Course, word: Option<&str>) -> Error {
     if let Some(problem) = word.and_then(|word| missing_hunt(course, word)) {
-        return problem.into();
+        return Error::usage(problem);
     }
     if let Some(word) = word
         && let fitting @ [_, _, ..] = &course.tests_by_other_name(word)[..]
     {
         let names: Vec<&str> = fitting.iter().map(|(_, test)| test.name.as_str()).collect();
-        return format!("{word} fits several tests; name one of them: {}", names.join(" ")).into();
+        return Error::usage(format!(
+            "{word} fits several tests; name one of them: {}",
+            names.join(" ")
+        ));
     }
     let with_prefix = |word| fitting_names(course, |name| name.starts_with(word));
     let problem = match word {
@@ -214,7 +209,10 @@ fn unknown_word_error(course: &Course, word: Option<&str>) -> CommandError {
         Some(word) => match (word, with_prefix(word).as_slice()) {
             ("", _) | (_, []) => format!("no part or test is called {word:?}"),
             (_, names) => {
-                return format!("several tests begin with {word:?}: {}", names.join(" ")).into();
+                return Error::usage(format!(
+                    "several tests begin with {word:?}: {}",
+                    names.join(" ")
+                ));
             }
         },
     };
@@ -223,7 +221,7 @@ fn unknown_word_error(course: &Course, word: Option<&str>) -> CommandError {
     let mut parts = course.part_names();
     parts.retain(|name| !name.starts_with("hunt-") && !name.starts_with("examples-"));
     let parts = parts.join(" ");
-    CommandError::from(format!(
+    Error::usage(format!(
         "{problem}{suggestion}\nparts  {parts}\n`{MAKE} list` shows the tests of each"
     ))
 }

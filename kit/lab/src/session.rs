@@ -7,7 +7,6 @@ mod seed_order;
 pub use run_loop::RunLoop;
 
 use crate::arguments::TestArguments;
-use crate::exit::CommandError;
 use crate::log_topics;
 use crate::report::screen::Screen;
 use crate::report::terminal;
@@ -20,7 +19,7 @@ use crate::run::runner::{Runner, draw_seed};
 use crate::run::schedule::default_jobs;
 use crate::run::verdict::TestLimits;
 use crate::select::{SelectedTest, check_all_in_part, runnable_in_processes, select};
-use course::{Course, Mode, Part, Seeds, root};
+use course::{Course, Error, Mode, Part, Result, Seeds, root};
 use std::sync::Mutex;
 use std::thread::available_parallelism;
 use std::time::Duration;
@@ -28,8 +27,8 @@ use std::time::Duration;
 pub fn selected<'c>(
     course: &'c Course,
     arguments: &TestArguments,
-) -> Result<Vec<SelectedTest<'c>>, CommandError> {
-    arguments.request.mode.check_support()?;
+) -> Result<Vec<SelectedTest<'c>>> {
+    arguments.request.mode.check_support().map_err(Error::usage)?;
     let mut words = arguments.selectors.clone();
     let kept = parts_with_scenarios(course, arguments).filter_map(|part| course.scenarios(part));
     words.extend(kept.map(|part| part.name.clone()));
@@ -73,7 +72,7 @@ impl<'s> Session<'s> {
     pub fn begin(
         arguments: &'s TestArguments,
         tests: Vec<SelectedTest<'s>>,
-    ) -> Result<Session<'s>, CommandError> {
+    ) -> Result<Session<'s>> {
         Ok(Session::within(Interrupt::watch()?, arguments, tests))
     }
 
@@ -116,16 +115,16 @@ impl<'s> Session<'s> {
     }
 
     /// Checks the topics in `LOG`, then builds the test binaries.
-    pub fn build(&self, profile: Profile) -> Result<BuildOutput, CommandError> {
+    pub fn build(&self, profile: Profile) -> Result<BuildOutput> {
         if let Some(filter) = &self.arguments.request.log_filter {
-            log_topics::check(filter, root())?;
+            log_topics::check(filter, root()).map_err(Error::usage)?;
         }
         // A finish has compiled the tests before its first stage.
         let cargo = Cargo::new(&self.interrupt).quiet_if(self.arguments.outlook.is_some());
         self.build_with(&cargo, profile)
     }
 
-    pub fn build_with(&self, cargo: &Cargo, profile: Profile) -> Result<BuildOutput, CommandError> {
+    pub fn build_with(&self, cargo: &Cargo, profile: Profile) -> Result<BuildOutput> {
         let mut artifacts = cargo.open_artifacts()?;
         artifacts.origins = origin::texts(&self.tests);
         let executables = cargo.build_tests(&self.tests, profile, &artifacts)?;
@@ -138,7 +137,7 @@ impl<'s> Session<'s> {
         self.tests.iter().for_each(|it| built.artifacts.mark_as_outdated(&it.test.name));
     }
 
-    pub fn remove_outdated_runs(&self, built: &BuildOutput) -> Result<(), CommandError> {
+    pub fn remove_outdated_runs(&self, built: &BuildOutput) -> Result<()> {
         let mut names = self.tests.iter().map(|selected| &selected.test.name);
         Ok(names.try_for_each(|name| built.artifacts.remove_outdated(name))?)
     }

@@ -3,7 +3,6 @@
 //! A run on real threads is replayed first, unless that has happened.
 
 use crate::arguments::{ShownRun, TestArguments};
-use crate::exit::CommandError;
 use crate::findings::run_in;
 use crate::kept_runs;
 use crate::progress::Progress;
@@ -11,11 +10,11 @@ use crate::replay::{replay_and_keep, simulate_and_keep};
 use crate::run::artifacts::RECORD_FILE;
 use crate::run::origin::Origin;
 use crate::select::{is_known, notice_of_choice, scenario_of_file, select};
-use course::{Course, MAKE, Mode, RecordFile, Run, RunVerdict, Seeds, TestRequest};
+use course::{Course, Error, MAKE, Mode, RecordFile, Result, Run, RunVerdict, Seeds, TestRequest};
 use std::path::{Path, PathBuf};
 
 /// Returns the file or the folder to show.
-pub fn find(course: &Course, shown: &ShownRun) -> Result<PathBuf, CommandError> {
+pub fn find(course: &Course, shown: &ShownRun) -> Result<PathBuf> {
     let mut found = find_kept(course, shown)?;
     if let Some(origin) = Origin::read(course, &found)
         && let Some(warning) = origin.warning()
@@ -44,7 +43,7 @@ pub fn find(course: &Course, shown: &ShownRun) -> Result<PathBuf, CommandError> 
     }))
 }
 
-fn replay(course: &Course, shown: &ShownRun, record: &Path) -> Result<PathBuf, CommandError> {
+fn replay(course: &Course, shown: &ShownRun, record: &Path) -> Result<PathBuf> {
     eprintln!("replaying the record of this run, to get its whole log");
     replay_and_keep(course, &arguments_of_replay(shown, None), record)
 }
@@ -55,7 +54,7 @@ pub fn arguments_of_replay(shown: &ShownRun, seed: Option<u64>) -> TestArguments
     TestArguments { request, seed, optimized: shown.optimized, ..TestArguments::default() }
 }
 
-fn find_kept(course: &Course, shown: &ShownRun) -> Result<PathBuf, CommandError> {
+fn find_kept(course: &Course, shown: &ShownRun) -> Result<PathBuf> {
     let ShownRun { name, seed, .. } = shown;
     let word = match (name, seed) {
         (None, None) => {
@@ -72,7 +71,7 @@ fn find_kept(course: &Course, shown: &ShownRun) -> Result<PathBuf, CommandError>
             let missing = course::translated(&format!(
                 "SEED (--seed) needs a test, as in {MAKE} log TEST=rejoin_2b SEED=417"
             ));
-            kept_runs::latest_test_and_run().ok_or(missing)?.0
+            kept_runs::latest_test_and_run().ok_or(missing).map_err(Error::usage)?.0
         }
         (Some(name), _) => name.to_string_lossy().into_owned(),
     };
@@ -87,7 +86,10 @@ fn find_kept(course: &Course, shown: &ShownRun) -> Result<PathBuf, CommandError>
             // The command reports the missing file, or reads standard input.
             Err(_) if is_meant_as_file(course, &word) => return Ok(path.clone()),
             Err(error) => {
-                return Err(format!("{word}: no such file or folder, and {}", error.message).into());
+                return Err(Error::usage(format!(
+                    "{word}: no such file or folder, and {}",
+                    error.message
+                )));
             }
         }
     }
@@ -95,7 +97,7 @@ fn find_kept(course: &Course, shown: &ShownRun) -> Result<PathBuf, CommandError>
     notice.iter().for_each(|notice| eprintln!("NOTICE: {notice}"));
     let [only] = tests.as_slice() else {
         let (count, first) = (tests.len(), &tests[0].test.name);
-        return Err(format!("{word} names {count} tests: name one, such as {first}").into());
+        return Err(Error::usage(format!("{word} names {count} tests: name one, such as {first}")));
     };
     let test = &only.test.name;
     let kept = match seed {
@@ -110,12 +112,7 @@ fn is_meant_as_file(course: &Course, word: &str) -> bool {
     word == "-" || (word.contains(['.', '/', '\\']) && scenario_of_file(course, word).is_none())
 }
 
-fn simulate(
-    course: &Course,
-    shown: &ShownRun,
-    test: &str,
-    seed: u64,
-) -> Result<PathBuf, CommandError> {
+fn simulate(course: &Course, shown: &ShownRun, test: &str, seed: u64) -> Result<PathBuf> {
     eprintln!("simulating {test} with seed {seed} on your current code");
     let selectors = vec![test.to_owned()];
     simulate_and_keep(

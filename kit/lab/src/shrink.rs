@@ -6,7 +6,6 @@ mod target;
 
 use crate::arguments::TestArguments;
 use crate::diagnose::Inquiry;
-use crate::exit::{CommandError, Exit};
 use crate::replay::{SHRUNK_FILE, matching_kept_choices};
 use crate::report::console::Console;
 use crate::report::diagnosis::{Section, draw_sections};
@@ -19,8 +18,8 @@ use crate::run::simulate::LoggedRun;
 use crate::select::{SelectedTest, select};
 use crate::session::{BuildOutput, Session};
 use course::{
-    ChoicesFile, Course, Divergence, MAKE, RaceSearch, Run, RunSize, RunVerdict, Seeds,
-    ShrinkResult, TestRequest,
+    ChoicesFile, Course, Divergence, Error, Exit, MAKE, RaceSearch, Result, Run, RunSize,
+    RunVerdict, Seeds, ShrinkResult, TestRequest,
 };
 use std::fs;
 use std::io;
@@ -41,7 +40,7 @@ const SEARCH_TIME: Duration = Duration::from_secs(120);
 const MAX_PRINTED_CHOICES: usize = 10;
 
 /// Looks for a smaller run that fails like the one that the arguments name, or the last one.
-pub fn shrink(course: &Course, arguments: &TestArguments) -> Result<Exit, CommandError> {
+pub fn shrink(course: &Course, arguments: &TestArguments) -> Result<Exit> {
     let arguments = &target::complete(course, arguments)?;
     let tests = select(course, &arguments.selectors)?;
     let seed = arguments.request.seeds.filter(|seeds| seeds.count() == Some(1)).map(Seeds::last);
@@ -50,7 +49,7 @@ pub fn shrink(course: &Course, arguments: &TestArguments) -> Result<Exit, Comman
         let needed = course::translated(&format!(
             "shrink needs one test and its seed: {MAKE} shrink TEST=figure_8_2c SEED=417"
         ));
-        return Err(needed.into());
+        return Err(Error::usage(needed));
     };
     let selected = *selected;
     let session = Session::begin(arguments, tests)?;
@@ -73,7 +72,7 @@ struct ShrinkSearch<'s> {
 
 impl ShrinkSearch<'_> {
     /// Returns the text to print, or `None` if all runs were stopped.
-    fn run(&self) -> Result<Option<String>, CommandError> {
+    fn run(&self) -> Result<Option<String>> {
         let run = RunId { shrunk: true, ..RunId::simulated(&self.selected.test.name, self.seed) };
         let found = self.built.artifacts.begin(&run)?;
         let Some(given) = self.search(&found)? else { return Ok(None) };
@@ -82,14 +81,16 @@ impl ShrinkSearch<'_> {
         }
         let (name, seed) = (&self.selected.test.name, self.seed);
         if given.verdict == RunVerdict::Pass {
-            return Err(CommandError::from(format!(
+            return Err(Error::usage(format!(
                 "{name} passes with seed {seed}: there is nothing to shrink. {MAKE} sim \
                  TEST={name} SEEDS=1000 looks for seeds that fail"
             )));
         }
         let Ok(shrunk) = ShrinkResult::read(&found.file(SHRUNK_FILE)) else {
             let (word, what) = (given.verdict, given.what.unwrap_or_default());
-            return Err(format!("cannot shrink {name} with seed {seed}: {word} {what}").into());
+            return Err(Error::usage(format!(
+                "cannot shrink {name} with seed {seed}: {word} {what}"
+            )));
         };
         let kept = self.keep(&run, &found, shrunk)?;
         let Some((mut smaller, shrunk)) = kept else { return Ok(None) };

@@ -5,13 +5,12 @@ mod take;
 pub use take::take_crate;
 
 use crate::arguments::Place;
-use crate::exit::CommandError;
 use crate::position::{current_part, current_step, note_on_own_threads};
 use crate::progress::Progress;
 use crate::report::terminal;
 use crate::steps::check_number;
 use crate::text::wrapped;
-use course::{Answer, Course, MAKE, Part, Piece, Solutions, root};
+use course::{Answer, Course, Error, MAKE, Part, Piece, Result, Solutions, root};
 use explain::Language;
 use labos::files::with_slashes;
 use restrictions::{Declared, Originals, Scope, Source};
@@ -23,12 +22,12 @@ use std::path::{Path, PathBuf};
 /// The files of the learner's crate, by their paths in the tree.
 type Sources = BTreeMap<PathBuf, Source>;
 
-pub fn solution(course: &Course, place: &Place) -> Result<String, CommandError> {
-    let solutions = read()?;
-    let named = place.part_in(course)?;
+pub fn solution(course: &Course, place: &Place) -> Result<String> {
+    let solutions = read().map_err(Error::usage)?;
+    let named = place.part_in(course).map_err(Error::usage)?;
     let part = named.unwrap_or_else(|| current_part(course));
     let step = match place.step {
-        Some(number) => check_number(part, number).map(|()| Some(number))?,
+        Some(number) => check_number(part, number).map(|()| Some(number)).map_err(Error::usage)?,
         None if place.is_whole_part => None,
         None => match current_step(course, part)? {
             // The code of an earlier part's step would undo the work on this part.

@@ -1,8 +1,8 @@
 //! Tells the kinds of the user's files apart, so that the kit neither misreads nor replaces one.
 
-use crate::exit::CommandError;
 use crate::run::artifacts::cannot_write;
 use crate::text::short;
+use course::{Error, Result};
 use std::fs::{self, File};
 use std::io::Read;
 use std::path::Path;
@@ -12,12 +12,12 @@ const START_BYTES: u64 = 512;
 
 /// Writes a file, unless that would replace a file of another kind. Every file of this kind has
 /// `mark` near its start.
-pub fn write(path: &Path, text: &str, mark: &str) -> Result<(), CommandError> {
+pub fn write(path: &Path, text: &str, mark: &str) -> Result<()> {
     let earlier = start_of(path);
     if !earlier.is_empty() && !String::from_utf8_lossy(&earlier).contains(mark) {
         let path = short(path);
         let problem = "already exists, and the kit did not write it: rename or delete it";
-        return Err(format!("{} {problem}", path.display()).into());
+        return Err(Error::usage(format!("{} {problem}", path.display())));
     }
     Ok(fs::write(path, text).map_err(|error| cannot_write(path, &error))?)
 }

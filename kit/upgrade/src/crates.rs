@@ -5,8 +5,8 @@ use crate::given_code::{GivenCode, is_outdated};
 use crate::old_tree::parts;
 use crate::plan::{Change, Changes, Outcome, Plan};
 use crate::trial::Trial;
-use crate::{Error, Style, Tree, differences, earlier, step_tests};
-use course::{GIVEN_PARTS_FILE, Part, edition, student_crates};
+use crate::{Style, Tree, differences, earlier, step_tests};
+use course::{GIVEN_PARTS_FILE, Part, Result, edition, student_crates};
 use restrictions::{tasks_in, tokens};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -24,7 +24,7 @@ enum Stay {
     Whole(String),
 }
 
-pub(crate) fn plan(plan: &mut Plan, trial: &mut Trial) -> Result<(), Error> {
+pub(crate) fn plan(plan: &mut Plan, trial: &mut Trial) -> Result<()> {
     let mut replaced = BTreeMap::new();
     let mut staying = BTreeMap::new();
     let is_handed_out = |name: &&str| plan.new.files.keys().any(|path| path.starts_with(name));
@@ -184,7 +184,7 @@ fn first_misfit<'n>(
     handed_out: &[&'static str],
     replaced: &BTreeMap<&'n str, Changes>,
     staying: &BTreeMap<&str, Stay>,
-) -> Result<Option<(&'n str, String)>, Error> {
+) -> Result<Option<(&'n str, String)>> {
     let changes: Changes = replaced.values().flat_map(Changes::clone).collect();
     let can_stay = |name: &str| !replaced[name].is_empty();
     for name in handed_out {

@@ -1,11 +1,12 @@
 //! The kit's changes that an upgrade could not make. Each has a file, which the owner deletes after
 //! making the change by hand.
 
-use crate::files::{about, write_file};
+use crate::files::write_file;
 use crate::journal::{COPIES, clean_up};
 use crate::plan::{Outcome, Plan};
 use crate::trial::Trial;
 use crate::{Tree, git};
+use course::{Result, about};
 use labos::files::remove_folder;
 use restrictions::Originals;
 use std::fs;
@@ -57,7 +58,7 @@ pub(crate) fn difference(plan: &Plan, trial: &Trial, path: &Path) -> (PathBuf, V
 }
 
 /// Replaces the differences of the last upgrade.
-pub(crate) fn write(root: &Path, differences: &Tree) -> Result<(), String> {
+pub(crate) fn write(root: &Path, differences: &Tree) -> Result<()> {
     let folder = root.join(FOLDER);
     let _ = fs::remove_file(root.join(LIST));
     if folder.exists() {

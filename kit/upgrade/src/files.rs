@@ -1,9 +1,8 @@
 //! Reads and writes the files of trees, and says what a path in a tree is for.
 
 use crate::{Tree, Vendor};
-use course::student_crates;
+use course::{Error, Result, about, student_crates};
 use labos::files::{canonical, remove_folder, with_slashes};
-use std::fmt::Display;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -21,7 +20,7 @@ const MAX_FILE_BYTES: u64 = 16 << 20;
 
 /// Reads the guide, the editor's settings, and what Cargo needs. Builds, Git's files, vendored
 /// crates and folders with data are left out.
-pub(crate) fn read_tree(root: &Path) -> Result<Tree, String> {
+pub(crate) fn read_tree(root: &Path) -> Result<Tree> {
     let vendored = Vendor::of(root).folders;
     let is_vendored = |folder: &Path| canonical(folder).is_ok_and(|it| vendored.contains(&it));
     let mut tree = Tree::new();
@@ -111,24 +110,19 @@ pub(crate) fn link_before(root: &Path, path: &Path) -> Option<PathBuf> {
 }
 
 /// Writes a file, and creates the folders that contain it.
-pub(crate) fn write_file(file: &Path, text: &[u8]) -> Result<(), String> {
+pub(crate) fn write_file(file: &Path, text: &[u8]) -> Result<()> {
     let written = fs::create_dir_all(file.with_file_name("")).and_then(|()| fs::write(file, text));
     written.map_err(about(file))
 }
 
 /// Removes a file, and the folders that it leaves empty. Cargo takes each folder in `tests` for a
 /// package.
-pub(crate) fn remove_file(file: &Path) -> Result<(), String> {
+pub(crate) fn remove_file(file: &Path) -> Result<()> {
     if file.exists() {
         fs::remove_file(file).map_err(about(file))?;
     }
     let _ = file.ancestors().skip(1).filter(|folder| folder.exists()).try_for_each(fs::remove_dir);
     Ok(())
-}
-
-/// Returns a function that puts this path in front of an error.
-pub(crate) fn about<E: Display>(path: &Path) -> impl Fn(E) -> String {
-    move |error| format!("{}: {error}", path.display())
 }
 
 /// A folder that exists until this value is dropped. After a kill, the next upgrade of the same
@@ -137,7 +131,7 @@ pub(crate) struct Scratch(PathBuf);
 
 impl Scratch {
     /// The folder is next to the tree if possible, so that paths such as `../my-crate` work in it.
-    pub(crate) fn beside(tree: &Path) -> Result<Scratch, String> {
+    pub(crate) fn beside(tree: &Path) -> Result<Scratch> {
         let tree = canonical(tree).map_err(about(tree))?;
         let name = format!(".{}.upgrade", tree.file_name().unwrap_or_default().to_string_lossy());
         let create = |folder: PathBuf| {
@@ -145,7 +139,7 @@ impl Scratch {
             fs::create_dir(&folder).map_err(about(&folder))?;
             Ok(Scratch(folder))
         };
-        create(tree.with_file_name(&name)).or_else(|_: String| create(tree.join(&name)))
+        create(tree.with_file_name(&name)).or_else(|_: Error| create(tree.join(&name)))
     }
 
     pub(crate) fn path(&self) -> &Path {

@@ -3,8 +3,8 @@
 use crate::files::{TABLE, has_extension};
 use crate::old_tree::parse;
 use crate::plan::{Outcome, Plan};
-use crate::{Error, Handout, OldTree, Style, earlier};
-use course::{DEFAULT_EDITION, RELEASE, Solutions, edition, root};
+use crate::{Handout, OldTree, Style, earlier};
+use course::{DEFAULT_EDITION, Error, RELEASE, Result, Solutions, edition, root};
 use labos::files::canonical;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -18,8 +18,8 @@ const MAX_LOSSES_SHOWN: usize = 10;
 const PULL: &str = "pull a newer version (docs/setup.md#pull-a-newer-version)";
 
 /// Refuses a folder that is not a student's tree of this edition, or that has a later version.
-pub(crate) fn check_folder(directory: &Path) -> Result<(), Error> {
-    let refuse = |why: String| Err(Error::Refused(format!("{} {why}", directory.display())));
+pub(crate) fn check_folder(directory: &Path) -> Result<()> {
+    let refuse = |why: String| Err(Error::usage(format!("{} {why}", directory.display())));
     let read = |path| fs::read_to_string(directory.join(path));
     let (Ok(manifest), Ok(table)) = (read("Cargo.toml"), read(TABLE)) else {
         return refuse(format!(
@@ -67,7 +67,7 @@ pub(crate) fn release_of(version: &str) -> Vec<u32> {
 }
 
 /// Refuses a handout that would add or remove the solutions, or the steps of the guide.
-pub(crate) fn check_kind(old: &OldTree, new: &Handout) -> Result<(), Error> {
+pub(crate) fn check_kind(old: &OldTree, new: &Handout) -> Result<()> {
     let kind = |has_solutions, style| match (has_solutions, style) {
         (true, Some(Style::Bare)) => "a bare workspace with solutions",
         (true, _) => "a guided workspace with solutions",
@@ -80,7 +80,7 @@ pub(crate) fn check_kind(old: &OldTree, new: &Handout) -> Result<(), Error> {
         return Ok(());
     }
     let name = old.root.display();
-    Err(Error::Refused(format!(
+    Err(Error::usage(format!(
         "{name} is {theirs}, but you ran the command in {ours}.\n\
          Run it in a newer version of {theirs}, or in a clone of the project.\n\
          docs/start-here.md#how-to-work explains \"guided\" and \"bare\"."
@@ -88,7 +88,7 @@ pub(crate) fn check_kind(old: &OldTree, new: &Handout) -> Result<(), Error> {
 }
 
 /// Refuses an earlier commit of the tree's own version.
-pub(crate) fn check_age(plan: &mut Plan, is_forced: bool) -> Result<(), Error> {
+pub(crate) fn check_age(plan: &mut Plan, is_forced: bool) -> Result<()> {
     let is_same_release = plan.old.release() == release_of(RELEASE);
     // A tree that records no origin is older than this program.
     if !is_same_release || plan.changes.is_empty() || plan.old.record.origin.is_none() {
@@ -100,7 +100,7 @@ pub(crate) fn check_age(plan: &mut Plan, is_forced: bool) -> Result<(), Error> {
         (Some(_), Some(_)) => {
             let name = plan.old.root.display();
             let advice = if plan.new.is_from_clone { PULL } else { "use a newer handout" };
-            return Err(Error::Refused(format!(
+            return Err(Error::usage(format!(
                 "{name} comes from a later commit of version {RELEASE} than the folder in which \
                  you ran the command: {advice}, or add FORCE=1 to downgrade"
             )));
@@ -115,7 +115,7 @@ pub(crate) fn check_age(plan: &mut Plan, is_forced: bool) -> Result<(), Error> {
 }
 
 /// Names the pages and points that the tree loses, and refuses if they may be a course's own.
-pub(crate) fn check_origin(plan: &mut Plan, is_forced: bool) -> Result<(), Error> {
+pub(crate) fn check_origin(plan: &mut Plan, is_forced: bool) -> Result<()> {
     let origin = &plan.old.record.origin;
     // A tree with solutions does not belong to a class.
     let is_foreign = !plan.old.has_solutions() && *origin != plan.new.record.origin;
@@ -146,12 +146,12 @@ pub(crate) fn check_origin(plan: &mut Plan, is_forced: bool) -> Result<(), Error
 }
 
 /// Refuses a release that would undo changes which the staff have made in their handout.
-pub(crate) fn check_release(plan: &Plan, is_forced: bool) -> Result<(), Error> {
+pub(crate) fn check_release(plan: &Plan, is_forced: bool) -> Result<()> {
     let losses: Vec<&str> = plan.notes_of(Outcome::Replaced).collect();
     if !plan.new.is_release || is_forced || losses.is_empty() {
         return Ok(());
     }
-    Err(Error::Refused(format!(
+    Err(Error::usage(format!(
         "the release would overwrite changes that you made directly in {}:\n  {}\n\
          Make the same changes in this clone, and then run the command again with FORCE=1.",
         plan.old.root.display(),
@@ -182,7 +182,7 @@ fn refusal_of_losses(old: &OldTree, losses: &[String]) -> Error {
     if losses.len() > MAX_LOSSES_SHOWN {
         shown += &format!("\n  and {} more", losses.len() - MAX_LOSSES_SHOWN);
     }
-    Error::Refused(format!(
+    Error::usage(format!(
         "{name} {comes} from another course, and the upgrade would change that course's pages or \
          points:\n  {shown}\n\
          Run the command in a newer handout from that course.\n\

@@ -6,7 +6,8 @@ use crate::crates::{paths_of, with_dependencies};
 use crate::files::{has_extension, is_code_of, is_step_test_of};
 use crate::plan::{Change, Changes, Outcome, Plan};
 use crate::trial::{Errors, Trial};
-use crate::{Error, differences, git, manifest_merge};
+use crate::{differences, git, manifest_merge};
+use course::Result;
 use restrictions::{hash, tasks_in, tokens};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -44,18 +45,14 @@ impl GivenCode {
         for path in paths_of(plan, name).into_iter().filter(|path| is_outdated(plan, name, path)) {
             match merged(plan, trial, &path, &open) {
                 Ok(text) => _ = code.untried.insert(path, Change { text, is_copied: true }),
-                Err(why) => _ = code.reasons.insert(path, why),
+                Err(why) => _ = code.reasons.insert(path, why.message),
             }
         }
         code
     }
 
     /// Takes all changes if they compile together, and otherwise each one that compiles by itself.
-    pub(crate) fn take_what_compiles(
-        &mut self,
-        plan: &mut Plan,
-        trial: &mut Trial,
-    ) -> Result<(), Error> {
+    pub(crate) fn take_what_compiles(&mut self, plan: &mut Plan, trial: &mut Trial) -> Result<()> {
         if self.untried.is_empty() {
             return Ok(());
         }
@@ -74,7 +71,7 @@ impl GivenCode {
         plan: &mut Plan,
         trial: &mut Trial,
         changes: Changes,
-    ) -> Result<bool, Error> {
+    ) -> Result<bool> {
         if let Some(errors) = self.errors_with(plan, trial, &changes)? {
             let why = match trial.check_library(plan, &Changes::new(), self.name)? {
                 Some(own) => format!(
@@ -102,7 +99,7 @@ impl GivenCode {
         plan: &Plan,
         trial: &mut Trial,
         changes: &Changes,
-    ) -> Result<Option<Errors>, Error> {
+    ) -> Result<Option<Errors>> {
         let none = Changes::new();
         for user in &self.users {
             if let Some(errors) = trial.check_library(plan, changes, user)?
@@ -183,7 +180,7 @@ fn merged(
     trial: &Trial,
     path: &Path,
     open: &BTreeSet<String>,
-) -> Result<Option<Vec<u8>>, String> {
+) -> Result<Option<Vec<u8>>> {
     let old = plan.old;
     let new = plan.new.files.get(path);
     let text = match (old.files.get(path), old.is_untouched(path), new) {
@@ -199,7 +196,8 @@ fn merged(
     match parts.find(|part| !open.contains(part)) {
         Some(part) => Err(format!(
             "the newer file would add a task to part {part}, in which you have no tasks left"
-        )),
+        )
+        .into()),
         None => Ok(text),
     }
 }

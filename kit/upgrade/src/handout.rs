@@ -2,8 +2,8 @@
 
 use crate::files::{LOCK_FILE, has_extension, in_student_crate, is_hidden, read_tree};
 use crate::record::hashes_of;
-use crate::{Error, Record, Tree, Vendor};
-use course::GIVEN_PARTS_FILE;
+use crate::{Record, Tree, Vendor};
+use course::{Error, GIVEN_PARTS_FILE, Result};
 use labos::files::is_executable;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -23,15 +23,13 @@ pub struct Handout {
 
 impl Handout {
     /// Refuses a tree in which someone has worked, because its crates are not skeletons.
-    pub fn read(root: &Path) -> Result<Handout, Error> {
+    pub fn read(root: &Path) -> Result<Handout> {
         let name = root.display();
         let advice = "unpack the newer handout again, and run the command there";
         let mut record = Record::read(root);
         if record.hashes.is_empty() {
             let problem = format!("{} is missing or empty", Record::FILE);
-            return Err(Error::Refused(format!(
-                "{name} is incomplete, because {problem}: {advice}"
-            )));
+            return Err(Error::usage(format!("{name} is incomplete, because {problem}: {advice}")));
         }
         let mut files = read_tree(root)?;
         let given_parts = files.remove(Path::new(GIVEN_PARTS_FILE)).unwrap_or_default();
@@ -52,7 +50,7 @@ impl Handout {
             let file = root.join(path);
             let rule = "an upgrade must be run in an unchanged handout";
             let file = file.display();
-            return Err(Error::Refused(format!("{file} {problem}, but {rule}: {advice}")));
+            return Err(Error::usage(format!("{file} {problem}, but {rule}: {advice}")));
         }
         record.hashes = hashes;
         let executables = files.keys().filter(|path| is_executable(&root.join(path)));

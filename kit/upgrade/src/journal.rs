@@ -2,8 +2,9 @@
 //! upgrade has begun once that folder has its journal, and only moves and removes files after that.
 //! So the next run can finish it, with the same report.
 
-use crate::files::{about, remove_file, write_file};
+use crate::files::{remove_file, write_file};
 use crate::plan::Plan;
+use course::{Result, about};
 use labos::files::{make_executable, move_file, move_folder, remove_folder, set_modified};
 use restrictions::hash;
 use serde::{Deserialize, Serialize};
@@ -41,11 +42,11 @@ struct Entry {
 }
 
 /// Prepares the changes. After an error, the tree is as it was.
-pub(crate) fn begin(plan: &Plan) -> Result<(), String> {
+pub(crate) fn begin(plan: &Plan) -> Result<()> {
     stage(plan).inspect_err(|_| clean_up(&plan.old.root))
 }
 
-fn stage(plan: &Plan) -> Result<(), String> {
+fn stage(plan: &Plan) -> Result<()> {
     let root = &plan.old.root;
     let stage = root.join(STAGE);
     write_file(&root.join(COPIES).join(".gitignore"), b"*\n")?;
@@ -55,7 +56,7 @@ fn stage(plan: &Plan) -> Result<(), String> {
         let old = plan.old.files.get(path);
         if read(&file)?.as_ref() != old {
             let name = file.display();
-            return Err(format!("{name} changed during the upgrade: run the upgrade again"));
+            return Err(format!("{name} changed during the upgrade: run the upgrade again").into());
         }
         if let Some(old) = old.filter(|_| change.is_copied) {
             write_file(&stage.join(OLD_FILES).join(path), old)?;
@@ -85,7 +86,7 @@ fn unused_folder(root: &Path) -> PathBuf {
 }
 
 /// Finishes the upgrade that has begun, and returns its report. `None` if none has begun.
-pub(crate) fn finish(root: &Path) -> Result<Option<String>, String> {
+pub(crate) fn finish(root: &Path) -> Result<Option<String>> {
     let file = root.join(STAGE).join(JOURNAL);
     let mut report = None;
     if let Some(journal) = read(&file)? {
@@ -98,7 +99,7 @@ pub(crate) fn finish(root: &Path) -> Result<Option<String>, String> {
     Ok(report)
 }
 
-fn carry_out(root: &Path, journal: Journal) -> Result<String, String> {
+fn carry_out(root: &Path, journal: Journal) -> Result<String> {
     let stage = root.join(STAGE);
     let copies = root.join(&journal.copies);
     if stage.join(OLD_FILES).exists() {
@@ -145,7 +146,7 @@ pub(crate) fn clean_up(root: &Path) {
 }
 
 /// Returns `None` for a missing file.
-fn read(file: &Path) -> Result<Option<Vec<u8>>, String> {
+fn read(file: &Path) -> Result<Option<Vec<u8>>> {
     match fs::read(file) {
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
         read => read.map(Some).map_err(about(file)),

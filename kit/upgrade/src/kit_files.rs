@@ -6,12 +6,12 @@ use crate::manifest_merge::{Conflict, Merged};
 use crate::old_tree::parse;
 use crate::plan::{Change, Outcome, Plan};
 use crate::{git, manifest_merge};
-use course::Solutions;
+use course::{Result, Solutions};
 use restrictions::hash;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-pub(crate) fn plan(plan: &mut Plan) -> Result<(), String> {
+pub(crate) fn plan(plan: &mut Plan) -> Result<()> {
     let old = plan.old;
     let scratch = Scratch::beside(&old.root)?;
     let paths: BTreeSet<&PathBuf> = plan.new.files.keys().chain(old.record.hashes.keys()).collect();

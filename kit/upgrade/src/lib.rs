@@ -37,6 +37,7 @@ pub use own_packages::inherited_dependencies;
 pub use record::{Record, Style};
 pub use vendor::Vendor;
 
+use course::{Error, Result};
 use files::LOCK_FILE;
 use plan::{Change, Changes, Plan};
 use std::collections::BTreeMap;
@@ -46,46 +47,30 @@ use trial::Trial;
 /// Files, by their paths in a tree.
 pub type Tree = BTreeMap<PathBuf, Vec<u8>>;
 
-#[derive(Debug)]
-pub enum Error {
-    /// The user must name another tree, or change this one.
-    Refused(String),
-    /// The kit or the machine is at fault.
-    Failed(String),
-}
-
 /// Upgrades the tree in `directory`, and returns the report. `handout` returns the files for that
 /// tree. `is_forced` accepts an older commit, and the loss of a course's own pages and points.
 pub fn upgrade(
     directory: &Path,
     is_forced: bool,
-    handout: impl FnOnce(&OldTree) -> Result<Handout, Error>,
-) -> Result<String, Error> {
-    let unchanged = |error| match error {
-        Error::Refused(why) => Error::Refused(format!("{why}\nNothing was changed.")),
-        Error::Failed(why) => Error::Failed(format!("{why}\nNothing was changed.")),
-    };
+    handout: impl FnOnce(&OldTree) -> Result<Handout>,
+) -> Result<String> {
+    let unchanged = |error: Error| error.and("\nNothing was changed.");
     fit::check_folder(directory).map_err(unchanged)?;
     if let Some(report) = journal::finish(directory)? {
         return Ok(format!("An earlier upgrade was interrupted, and is now complete.\n{report}"));
     }
-    let old = OldTree::read(directory).map_err(|why| unchanged(Error::Failed(why)))?;
+    let old = OldTree::read(directory).map_err(unchanged)?;
     let new = handout(&old).map_err(unchanged)?;
     let plan = plan_upgrade(&old, &new, is_forced).map_err(unchanged)?;
-    differences::write(directory, &plan.differences)
-        .map_err(|why| unchanged(Error::Failed(why)))?;
+    differences::write(directory, &plan.differences).map_err(unchanged)?;
     if plan.changes.is_empty() {
         return Ok(plan.report());
     }
-    journal::begin(&plan).map_err(|why| unchanged(Error::Failed(why)))?;
+    journal::begin(&plan).map_err(unchanged)?;
     Ok(journal::finish(directory)?.unwrap_or_default())
 }
 
-fn plan_upgrade<'t>(
-    old: &'t OldTree,
-    new: &'t Handout,
-    is_forced: bool,
-) -> Result<Plan<'t>, Error> {
+fn plan_upgrade<'t>(old: &'t OldTree, new: &'t Handout, is_forced: bool) -> Result<Plan<'t>> {
     fit::check_kind(old, new)?;
     let mut plan = Plan::new(old, new);
     kit_files::plan(&mut plan)?;
@@ -109,10 +94,4 @@ fn plan_upgrade<'t>(
     plan.add_record();
     plan.refuse_links()?;
     Ok(plan)
-}
-
-impl From<String> for Error {
-    fn from(why: String) -> Error {
-        Error::Failed(why)
-    }
 }

@@ -2,8 +2,8 @@
 
 use crate::files::{MANIFEST, ORIGINALS, Scratch, TABLE, is_step_test_of, read_tree};
 use crate::record::{Hashes, hashes_of};
-use crate::{Error, Record, Style, Tree, earlier, fit, git};
-use course::{GIVEN_PARTS_FILE, Part, Solutions, edition, student_crates};
+use crate::{Record, Style, Tree, earlier, fit, git};
+use course::{GIVEN_PARTS_FILE, Part, Result, Solutions, edition, student_crates};
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 
@@ -19,7 +19,7 @@ pub struct OldTree {
 }
 
 impl OldTree {
-    pub(crate) fn read(root: &Path) -> Result<OldTree, String> {
+    pub(crate) fn read(root: &Path) -> Result<OldTree> {
         let files = read_tree(root)?;
         Ok(OldTree {
             root: root.to_owned(),
@@ -125,10 +125,7 @@ impl OldTree {
     }
 
     /// Calls `work` with an empty folder, which is removed afterwards.
-    pub fn with_scratch<T>(
-        &self,
-        work: impl FnOnce(&Path) -> Result<T, Error>,
-    ) -> Result<T, Error> {
+    pub fn with_scratch<T>(&self, work: impl FnOnce(&Path) -> Result<T>) -> Result<T> {
         work(Scratch::beside(&self.root)?.path())
     }
 }

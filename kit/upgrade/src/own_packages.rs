@@ -4,13 +4,14 @@
 //! a package from the default members, and sometimes from the members. So a tree up to that version
 //! gets them back, also from the copies of its manifest. Later trees say what their owners want.
 
+use crate::OldTree;
 use crate::files::MANIFEST;
 use crate::journal::COPIES;
 use crate::manifest::Manifest;
 use crate::old_tree::parse;
 use crate::plan::{Change, Changes, Outcome, Plan};
 use crate::trial::Trial;
-use crate::{Error, OldTree};
+use course::{Error, Exit, Result};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::slice::from_ref;
@@ -75,7 +76,7 @@ pub(crate) fn keep_inherited_dependencies(plan: &mut Plan) {
     }
 }
 
-pub(crate) fn restore(plan: &mut Plan, trial: &mut Trial) -> Result<(), Error> {
+pub(crate) fn restore(plan: &mut Plan, trial: &mut Trial) -> Result<()> {
     if !is_early(plan.old) {
         return Ok(());
     }
@@ -93,7 +94,7 @@ pub(crate) fn restore(plan: &mut Plan, trial: &mut Trial) -> Result<(), Error> {
                 let note = format!("Cargo.toml: added your package {folder} to the workspace");
                 plan.note(Outcome::Changed, note);
             }
-            Err(Error::Refused(_)) => {
+            Err(Error { exit: Exit::Usage, .. }) => {
                 let why = "`cargo test` does not run it, because Cargo cannot load it as part of \
                            the workspace; check its Cargo.toml, and add it to `members` and \
                            `default-members` in the main Cargo.toml";

@@ -1,7 +1,8 @@
 //! The changes that an upgrade will make, and its report.
 
 use crate::files::{LOCK_FILE, ORIGINALS, link_before};
-use crate::{Error, Handout, OldTree, Record, Style, Tree};
+use crate::{Handout, OldTree, Record, Style, Tree};
+use course::{Error, Result};
 use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
@@ -155,12 +156,12 @@ impl<'t> Plan<'t> {
     }
 
     /// A change behind a link would affect files outside the tree.
-    pub(crate) fn refuse_links(&self) -> Result<(), Error> {
+    pub(crate) fn refuse_links(&self) -> Result<()> {
         let Some(link) = self.changes.keys().find_map(|path| link_before(&self.old.root, path))
         else {
             return Ok(());
         };
-        Err(Error::Refused(format!(
+        Err(Error::usage(format!(
             "{} is a symbolic link, and the upgrade does not change files through links: replace \
              the link with a copy of what it points to, and run the upgrade again",
             link.display()

@@ -3,13 +3,14 @@
 use crate::files::{is_step_test_of, steps_root};
 use crate::plan::{Change, Changes, Outcome, Plan};
 use crate::trial::Trial;
-use crate::{Error, OldTree, differences, earlier};
+use crate::{OldTree, differences, earlier};
+use course::Result;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 const DECLARATION: &str = "\n#[cfg(test)]\nmod steps;\n";
 
-pub(crate) fn plan(plan: &mut Plan, trial: &mut Trial, name: &str) -> Result<(), Error> {
+pub(crate) fn plan(plan: &mut Plan, trial: &mut Trial, name: &str) -> Result<()> {
     let old = plan.old;
     let root = steps_root(name);
     if !plan.new.files.contains_key(&root) || old.is_bare(name) {
@@ -103,7 +104,7 @@ fn drop_what_fails(
     trial: &mut Trial,
     name: &str,
     changes: &mut Changes,
-) -> Result<(), Error> {
+) -> Result<()> {
     let root = steps_root(name);
     let is_root_old = plan.record.hashes.get(&root) != plan.new.record.hashes.get(&root);
     loop {

@@ -1,9 +1,9 @@
 //! Lets Cargo try a plan in a copy of the tree, so that an interruption cannot harm the tree.
 
-use crate::files::{LOCK_FILE, Scratch, about, remove_file, write_file};
+use crate::files::{LOCK_FILE, Scratch, remove_file, write_file};
 use crate::plan::{Changes, Plan};
-use crate::{Error, OldTree, Tree, Vendor};
-use course::{CrateCount, cargo, cargo_messages, report_during};
+use crate::{OldTree, Tree, Vendor};
+use course::{CrateCount, Error, Result, about, cargo, cargo_messages, report_during};
 use labos::files::{canonical, with_slashes};
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -39,7 +39,7 @@ impl fmt::Display for Errors {
 }
 
 impl Trial {
-    pub(crate) fn new(old: &OldTree) -> Result<Trial, String> {
+    pub(crate) fn new(old: &OldTree) -> Result<Trial> {
         let scratch = Scratch::beside(&old.root)?;
         let target = canonical(&old.root.join("target"));
         let target = target.unwrap_or_else(|_| scratch.path().join("target"));
@@ -52,7 +52,7 @@ impl Trial {
     }
 
     /// Refuses a plan after which Cargo cannot load the tree. Returns the lock file for that tree.
-    pub(crate) fn load(&mut self, plan: &Plan, further: &Changes) -> Result<Vec<u8>, Error> {
+    pub(crate) fn load(&mut self, plan: &Plan, further: &Changes) -> Result<Vec<u8>> {
         self.write(plan, further)?;
         let output = run(&mut self.command(&["update", "--workspace", "--quiet"]))?;
         if output.status.success() {
@@ -75,7 +75,7 @@ impl Trial {
                     clone, and copy that dependency into your own vendor folder.\n";
         }
         let advice = "Fix the problem that Cargo reports, and run the upgrade again.";
-        Err(Error::Refused(why + advice))
+        Err(Error::usage(why + advice))
     }
 
     /// Compiles a crate as it would be with further changes.
@@ -84,7 +84,7 @@ impl Trial {
         plan: &Plan,
         further: &Changes,
         name: &str,
-    ) -> Result<Option<Errors>, Error> {
+    ) -> Result<Option<Errors>> {
         self.check(plan, further, name, "--profile=dev")
     }
 
@@ -94,7 +94,7 @@ impl Trial {
         plan: &Plan,
         further: &Changes,
         name: &str,
-    ) -> Result<Option<Errors>, Error> {
+    ) -> Result<Option<Errors>> {
         self.check(plan, further, name, "--profile=test")
     }
 
@@ -104,7 +104,7 @@ impl Trial {
         further: &Changes,
         name: &str,
         profile: &str,
-    ) -> Result<Option<Errors>, Error> {
+    ) -> Result<Option<Errors>> {
         self.write(plan, further)?;
         if !self.has_compiled {
             eprintln!(
@@ -126,14 +126,14 @@ impl Trial {
         self.load(plan, further)?;
         let said = String::from_utf8_lossy(&output.stderr);
         let said = said.find("error").map_or(&*said, |start| &said[start..]).trim_end();
-        Err(Error::Failed(format!(
+        Err(Error::kit_fault(format!(
             "Cargo failed, but not because of your code:\n{said}\n\
              Fix the problem that Cargo reports, and run the upgrade again."
         )))
     }
 
     /// Runs Cargo on a package, and shows how far it is.
-    fn compile(&self, arguments: &[&str], package: &str) -> Result<Output, String> {
+    fn compile(&self, arguments: &[&str], package: &str) -> Result<Output> {
         let messages = self.scratch.path().join(MESSAGES_FILE);
         let mut cargo = self.command(arguments);
         cargo.stdout(File::create(&messages).map_err(about(&messages))?);
@@ -151,7 +151,7 @@ impl Trial {
     }
 
     /// Writes only what differs, so that Cargo compiles nothing else again.
-    fn write(&mut self, plan: &Plan, further: &Changes) -> Result<(), String> {
+    fn write(&mut self, plan: &Plan, further: &Changes) -> Result<()> {
         let planned = plan.old.files.keys().chain(plan.changes.keys()).chain(further.keys());
         let paths: BTreeSet<PathBuf> = planned.chain(self.written.keys()).cloned().collect();
         for path in paths {
@@ -173,10 +173,10 @@ impl Trial {
     }
 }
 
-fn run(cargo: &mut Command) -> Result<Output, String> {
-    cargo
+fn run(cargo: &mut Command) -> Result<Output> {
+    Ok(cargo
         .output()
-        .map_err(|error| format!("cannot start Cargo: {error}; check that Rust is installed"))
+        .map_err(|error| format!("cannot start Cargo: {error}; check that Rust is installed"))?)
 }
 
 fn errors_in(output: &Output) -> Option<Errors> {

@@ -6,11 +6,10 @@
 use super::bare::is_page_of;
 use super::through::{Style, Through};
 use super::tree::Tree;
-use crate::files::about;
-use course::{Part, edition};
+use course::{Part, Result, about, edition};
 use std::ops::Range;
 
-pub(crate) fn choose_asides(tree: &mut Tree, through: &Through) -> Result<(), String> {
+pub(crate) fn choose_asides(tree: &mut Tree, through: &Through) -> Result<()> {
     let parts = &edition().course.parts;
     let filled = parts.iter().filter(|part| through.filled().contains(&part.name));
     let filled: Vec<&str> = filled.map(Part::student_crate).collect();
@@ -29,7 +28,7 @@ pub(crate) fn choose_asides(tree: &mut Tree, through: &Through) -> Result<(), St
     Ok(())
 }
 
-fn for_workspace(page: &str, is_bare: bool, is_for_self_study: bool) -> Result<String, String> {
+fn for_workspace(page: &str, is_bare: bool, is_for_self_study: bool) -> Result<String> {
     let mut page = page.to_owned();
     let kinds = [("self-study", is_for_self_study), ("guided", !is_bare), ("bare", is_bare)];
     for (kind, is_kept) in kinds {
@@ -46,14 +45,14 @@ fn for_workspace(page: &str, is_bare: bool, is_for_self_study: bool) -> Result<S
 }
 
 /// Returns the places of the two marks.
-fn first_aside(page: &str, kind: &str) -> Result<Option<[Range<usize>; 2]>, String> {
+fn first_aside(page: &str, kind: &str) -> Result<Option<[Range<usize>; 2]>> {
     let opening = format!("<!-- {kind} -->");
     let closing = format!("<!-- /{kind} -->");
     let place = |mark: &str| page.find(mark).map(|start| start..start + mark.len());
     match (place(&opening), place(&closing)) {
         (None, None) => Ok(None),
         (Some(first), Some(last)) if first.start < last.start => Ok(Some([first, last])),
-        _ => Err(format!("each aside must begin with `{opening}` and end with `{closing}`")),
+        _ => Err(format!("each aside must begin with `{opening}` and end with `{closing}`").into()),
     }
 }
 

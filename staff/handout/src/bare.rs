@@ -5,7 +5,7 @@ mod hints;
 use super::editions;
 use super::through::Through;
 use super::tree::{Tree, read_crates, with_crates};
-use course::{Course, Part};
+use course::{Course, Part, Result};
 use std::path::Path;
 
 /// The folder with the bare crates.
@@ -17,11 +17,7 @@ pub(crate) const TABLE: &str = "tests/course.toml";
 pub(crate) const STEPS: &str = "\n<!-- steps -->\n";
 
 /// Replaces each crate in which no part is filled in, and removes the steps of its parts.
-pub(crate) fn make_bare(
-    workspace: &Path,
-    guided: &Tree,
-    through: &Through,
-) -> Result<Tree, String> {
+pub(crate) fn make_bare(workspace: &Path, guided: &Tree, through: &Through) -> Result<Tree> {
     let course = Course::load();
     let filled = course.parts.iter().filter(|part| through.filled().contains(&part.name));
     let filled: Vec<&str> = filled.map(Part::student_crate).collect();

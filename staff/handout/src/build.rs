@@ -2,8 +2,8 @@
 
 use super::tree::{Tree, notices_of_left_out};
 use crate::capture;
-use crate::files::{about, read_text, root, write_file};
-use course::{cargo, student_crates};
+use crate::files::{read_text, root, write_file};
+use course::{Result, about, cargo, student_crates};
 use labos::files::{is_executable, make_executable, move_file, move_folder, set_modified};
 use std::fs;
 use std::io;
@@ -38,7 +38,7 @@ fn is_left_over(entry: &fs::DirEntry) -> bool {
 
 /// Writes the tree into a hidden directory, lets rustfmt and Cargo finish it, and moves it to
 /// `directory`. Also names the files of the workspace that no tree has.
-pub fn build(directory: &Path, tree: &Tree, git: bool) -> Result<(), String> {
+pub fn build(directory: &Path, tree: &Tree, git: bool) -> Result<()> {
     notices_of_left_out(&root())?.iter().for_each(|notice| eprintln!("{notice}"));
     let name = directory.file_name().expect("a directory without a name was refused");
     let hidden = format!(".{}{UNFINISHED}{}", name.to_string_lossy(), process::id());
@@ -78,7 +78,7 @@ fn cargo_with_our_sources() -> Command {
 
 /// Copies the crates that a tree needs from this clone's, as its owner would by the guide. So the
 /// tree's record and its first commit know nothing of them.
-fn vendor(tree: &Path) -> Result<(), String> {
+fn vendor(tree: &Path) -> Result<()> {
     run(tree, cargo_with_our_sources(), ["vendor", "--quiet", "--respect-source-config"])?;
     let file = tree.join(Vendor::CONFIGURATION);
     write_file(&file, read_text(&file)? + VENDORED_SOURCES)
@@ -93,7 +93,7 @@ fn move_entries(from: &Path, to: &Path) -> io::Result<()> {
 }
 
 /// Writes every file of the tree into a directory. Scripts stay executable.
-pub fn write(directory: &Path, tree: &Tree) -> Result<(), String> {
+pub fn write(directory: &Path, tree: &Tree) -> Result<()> {
     let workspace = root();
     for (path, text) in tree {
         let file = directory.join(path);
@@ -113,13 +113,13 @@ fn copy_executable_bit(source: &Path, file: &Path) -> io::Result<()> {
 
 /// Formats the students' crates, and removes the packages that are left out from Cargo.lock.
 /// The record of the originals, if the tree has one, gets the hashes of the results.
-pub fn finish(directory: &Path) -> Result<(), String> {
+pub fn finish(directory: &Path) -> Result<()> {
     format(directory)?;
     run(directory, cargo_with_our_sources(), ["metadata", "--format-version", "1"])?;
     crate::upgrade::refresh_record(directory)
 }
 
-pub(crate) fn format(directory: &Path) -> Result<(), String> {
+pub(crate) fn format(directory: &Path) -> Result<()> {
     let packages = student_crates().iter().flat_map(|name| ["--package", name]);
     if output(cargo().args(["fmt", "--version"]))?.status.success() {
         run(directory, cargo(), ["fmt"].into_iter().chain(packages))?;
@@ -131,7 +131,7 @@ pub(crate) fn format(directory: &Path) -> Result<(), String> {
 
 /// Gives everything below a path the same time, so that files that rustfmt changed do not stand
 /// out.
-fn set_modified_recursively(path: &Path, time: SystemTime) -> Result<(), String> {
+fn set_modified_recursively(path: &Path, time: SystemTime) -> Result<()> {
     if path.is_dir() {
         for entry in fs::read_dir(path).map_err(about(path))? {
             set_modified_recursively(&entry.map_err(about(path))?.path(), time)?;
@@ -145,17 +145,18 @@ pub(crate) fn run<'a>(
     directory: &Path,
     mut command: Command,
     arguments: impl IntoIterator<Item = &'a str>,
-) -> Result<(), String> {
+) -> Result<()> {
     let output = output(command.args(arguments).current_dir(directory))?;
     if output.status.success() {
         return Ok(());
     }
     let said = String::from_utf8_lossy(&output.stderr);
-    Err(format!("{} failed in the handout:\n{}", command.get_program().display(), said.trim_end()))
+    Err(format!("{} failed in the handout:\n{}", command.get_program().display(), said.trim_end())
+        .into())
 }
 
 /// Runs a program to its end, whether it fails or not.
-pub fn output(command: &mut Command) -> Result<Output, String> {
+pub fn output(command: &mut Command) -> Result<Output> {
     // Git sets these variables if a hook or an alias runs this program. They name another
     // repository.
     for name in ["GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"] {
@@ -163,5 +164,5 @@ pub fn output(command: &mut Command) -> Result<Output, String> {
     }
     let output = capture::output(command);
     let program = command.get_program().display();
-    output.map_err(|error| format!("{program} cannot be started: {error}"))
+    Ok(output.map_err(|error| format!("{program} cannot be started: {error}"))?)
 }

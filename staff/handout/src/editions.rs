@@ -3,8 +3,7 @@
 
 use super::kit_tests;
 use super::tree::{Tree, read_crates};
-use crate::files::about;
-use course::{DEFAULT_EDITION, Edition, Part, edition, root};
+use course::{DEFAULT_EDITION, Edition, Part, Result, about, edition, root};
 use std::path::Path;
 use std::sync::LazyLock;
 
@@ -16,14 +15,14 @@ const MAPREDUCE: [&str; 4] =
     ["mr", "tests/mr-tests", "docs/1a-mapreduce.md", "docs/zh/1a-mapreduce.md"];
 
 /// Returns the editions of this tree, the main one first.
-pub fn all() -> Result<&'static [Edition], String> {
-    static ALL: LazyLock<Result<Vec<Edition>, String>> =
-        LazyLock::new(|| Edition::valid_rows_of_all(root()));
-    ALL.as_deref().map_err(String::clone)
+pub fn all() -> Result<&'static [Edition]> {
+    static ALL: LazyLock<Result<Vec<Edition>>> =
+        LazyLock::new(|| Ok(Edition::valid_rows_of_all(root())?));
+    ALL.as_deref().map_err(Clone::clone)
 }
 
 /// Returns the paths of the packages and pages that only other editions have.
-pub fn foreign_paths() -> Result<Vec<String>, String> {
+pub fn foreign_paths() -> Result<Vec<String>> {
     let own = edition().outline.package_folders();
     let folders = all()?.iter().flat_map(|other| other.outline.package_folders());
     let mut foreign: Vec<String> = folders.filter(|folder| !own.contains(folder)).collect();
@@ -34,7 +33,7 @@ pub fn foreign_paths() -> Result<Vec<String>, String> {
 }
 
 /// Removes the test programs and the graded tests that only other editions list.
-pub(crate) fn remove_foreign_tests(tree: &mut Tree) -> Result<(), String> {
+pub(crate) fn remove_foreign_tests(tree: &mut Tree) -> Result<()> {
     let ours = &edition().course;
     for part in all()?.iter().flat_map(|other| &other.course.parts) {
         let program = Path::new("tests").join(&part.package).join("tests").join(&part.binary);
@@ -58,7 +57,7 @@ pub(crate) fn remove_foreign_tests(tree: &mut Tree) -> Result<(), String> {
 }
 
 /// Translates the files and marks of the shared students' crates, and of their tests.
-pub fn with_names(tree: Tree) -> Result<Tree, String> {
+pub fn with_names(tree: Tree) -> Result<Tree> {
     if edition().is_main() {
         return Ok(tree);
     }
@@ -80,7 +79,7 @@ pub fn with_names(tree: Tree) -> Result<Tree, String> {
 }
 
 /// Replaces the files with open tasks that this edition does not set.
-pub(crate) fn add_provided(tree: &mut Tree) -> Result<(), String> {
+pub(crate) fn add_provided(tree: &mut Tree) -> Result<()> {
     let folder = root().join(edition().own(PROVIDED));
     if edition().is_main() || !folder.exists() {
         return Ok(());

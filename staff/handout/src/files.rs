@@ -1,7 +1,7 @@
 //! Lists, reads and writes files. Each error names its file.
 
+use course::{Result, about};
 use labos::files::{canonical, make_executable, move_file, set_modified, with_slashes};
-use std::fmt::Display;
 use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Component, Path, PathBuf};
@@ -18,7 +18,7 @@ pub fn files_below(
     root: &Path,
     is_folder: fn(&Path) -> bool,
     is_left_out: impl Fn(&Path) -> bool,
-) -> Result<Vec<PathBuf>, String> {
+) -> Result<Vec<PathBuf>> {
     let mut files = Vec::new();
     let mut open = vec![PathBuf::new()];
     while let Some(folder) = open.pop() {
@@ -34,12 +34,12 @@ pub fn files_below(
     Ok(files)
 }
 
-pub fn read_text(file: &Path) -> Result<String, String> {
+pub fn read_text(file: &Path) -> Result<String> {
     fs::read_to_string(file).map_err(about(file))
 }
 
 /// Writes a file, and creates the folders that contain it.
-pub fn write_file(file: &Path, text: impl AsRef<[u8]>) -> Result<(), String> {
+pub fn write_file(file: &Path, text: impl AsRef<[u8]>) -> Result<()> {
     fs::create_dir_all(file.with_file_name(""))
         .and_then(|()| fs::write(file, text))
         .map_err(about(file))
@@ -47,7 +47,7 @@ pub fn write_file(file: &Path, text: impl AsRef<[u8]>) -> Result<(), String> {
 
 /// Writes a file in one step, so that a full disk leaves the old text whole. If the file is a link,
 /// its target is replaced.
-pub fn replace_file(file: &Path, text: impl AsRef<[u8]>) -> Result<(), String> {
+pub fn replace_file(file: &Path, text: impl AsRef<[u8]>) -> Result<()> {
     let target = canonical(file).unwrap_or_else(|_| file.to_owned());
     let unfinished = target.with_file_name(format!(".staff-unfinished-{}", process::id()));
     let write = |mut file: File| {
@@ -65,7 +65,7 @@ pub fn replace_file(file: &Path, text: impl AsRef<[u8]>) -> Result<(), String> {
 }
 
 /// Writes a file that can be executed.
-pub fn write_script(file: &Path, text: &str) -> Result<(), String> {
+pub fn write_script(file: &Path, text: &str) -> Result<()> {
     write_file(file, text)?;
     make_executable(file).map_err(about(file))
 }
@@ -81,11 +81,6 @@ pub fn normalize(path: &Path) -> PathBuf {
         }
     }
     normal
-}
-
-/// Returns a function that puts this path in front of an error.
-pub fn about<E: Display>(path: &Path) -> impl Fn(E) -> String {
-    move |error| format!("{}: {error}", path.display())
 }
 
 /// Copies a folder, and keeps the times of its files. From these, Cargo knows what is up to date.

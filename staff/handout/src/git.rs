@@ -2,7 +2,7 @@
 //! to it.
 
 use crate::build::{output, run};
-use course::Solutions;
+use course::{Result, Solutions};
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -21,23 +21,24 @@ pub(crate) fn tracked_and_not(folder: &Path, files: Vec<PathBuf>) -> (Vec<PathBu
 }
 
 /// Refuses a clone in which Git cannot tell the staff's own files from the kit's.
-pub(crate) fn check_clone(clone: &Path) -> Result<(), String> {
+pub(crate) fn check_clone(clone: &Path) -> Result<()> {
     match tracked_in(clone) {
         Err(why) if clone.join(".git").exists() => {
-            Err(format!("a handout contains only tracked files, but Git cannot list them: {why}"))
+            Err(format!("a handout contains only tracked files, but Git cannot list them: {why}")
+                .into())
         }
         _ => Ok(()),
     }
 }
 
-fn tracked_in(folder: &Path) -> Result<BTreeSet<PathBuf>, String> {
+fn tracked_in(folder: &Path) -> Result<BTreeSet<PathBuf>> {
     Ok(answer(folder, &["ls-files", "-z"])?.split_terminator('\0').map(PathBuf::from).collect())
 }
 
-fn answer(folder: &Path, arguments: &[&str]) -> Result<String, String> {
+fn answer(folder: &Path, arguments: &[&str]) -> Result<String> {
     let said = output(git().args(arguments).current_dir(folder))?;
     let text = |bytes| String::from_utf8_lossy(bytes).trim_end().to_owned();
-    if said.status.success() { Ok(text(&said.stdout)) } else { Err(text(&said.stderr)) }
+    if said.status.success() { Ok(text(&said.stdout)) } else { Err(text(&said.stderr).into()) }
 }
 
 /// Makes the first commit. If that is not possible or not wanted, returns a notice that says why.
@@ -67,7 +68,7 @@ fn succeeds(tree: &Path, arguments: &[&str]) -> bool {
     answer(tree, arguments).is_ok()
 }
 
-fn first_commit(tree: &Path) -> Result<(), String> {
+fn first_commit(tree: &Path) -> Result<()> {
     let without_answers = format!(":(exclude){}", Solutions::FILE);
     run(tree, git(), ["init", "--quiet"])?;
     run(tree, git(), ["add", "--all", "--force", "--", ".", &without_answers])?;
@@ -78,7 +79,7 @@ fn git() -> Command {
     Command::new("git")
 }
 
-fn commit(tree: &Path, subject: &str) -> Result<(), String> {
+fn commit(tree: &Path, subject: &str) -> Result<()> {
     // The user's own Git settings (author, signing, hooks) must not affect this commit.
     let author = ["user.name=raftlab", "user.email=raftlab@localhost"];
     let settings = author.into_iter().chain(["commit.gpgsign=false", "core.hooksPath=/dev/null"]);
@@ -93,12 +94,12 @@ pub(crate) fn is_handed_out(tree: &Path) -> bool {
 }
 
 /// Returns the changed and the untracked files, one per line.
-pub(crate) fn uncommitted(tree: &Path) -> Result<String, String> {
+pub(crate) fn uncommitted(tree: &Path) -> Result<String> {
     answer(tree, &["status", "--porcelain", "--untracked-files=normal"])
 }
 
 /// Commits all changes. The user's own list of ignored files must not hide a file of the kit.
-pub(crate) fn commit_release(tree: &Path, subject: &str) -> Result<(), String> {
+pub(crate) fn commit_release(tree: &Path, subject: &str) -> Result<()> {
     run(tree, git(), ["add", "--all"])?;
     let files = Record::read(tree).hashes.into_keys().filter(|path| tree.join(path).exists());
     let mut add = git();

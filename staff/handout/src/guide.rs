@@ -1,7 +1,7 @@
 //! Makes the pages of a handout from the shared ones and the edition's own.
 
 use super::tree::{Tree, files};
-use course::{Part, edition, root};
+use course::{Error, Part, Result, edition, root};
 use labos::files::with_slashes;
 use std::mem;
 use std::path::{Path, PathBuf};
@@ -13,11 +13,11 @@ const SCENARIO_HEADER: &str = "raftlab scenario 1";
 const REPORT_HEADING: &str = "scenario of part";
 
 /// Returns a shared page as this edition has it.
-pub(crate) fn render(path: &Path, text: &[u8]) -> Result<Vec<u8>, String> {
+pub(crate) fn render(path: &Path, text: &[u8]) -> Result<Vec<u8>> {
     let rendered = edition().render(&path.to_string_lossy(), &String::from_utf8_lossy(text))?;
     if !rendered.missing.is_empty() {
         let advice = "put the passage into a block, as docs/editions.md describes";
-        return Err(format!("{}: {advice}", rendered.missing.join("\n")));
+        return Err(format!("{}: {advice}", rendered.missing.join("\n")).into());
     }
     // Pages show how a scenario begins in a file, and in a report.
     let suffix = edition().suffix();
@@ -31,7 +31,7 @@ pub(crate) fn render(path: &Path, text: &[u8]) -> Result<Vec<u8>, String> {
 }
 
 /// Replaces the folder `docs`. The error names the wrong lines of all pages.
-pub(crate) fn make_guide(tree: &mut Tree) -> Result<(), String> {
+pub(crate) fn make_guide(tree: &mut Tree) -> Result<()> {
     let summary = tree.remove(Path::new(SUMMARY));
     let mut problems = Vec::new();
     for (path, text) in mem::take(tree) {
@@ -41,7 +41,9 @@ pub(crate) fn make_guide(tree: &mut Tree) -> Result<(), String> {
         }
     }
     if !problems.is_empty() {
-        return Err(problems.join("\n"));
+        return Err(Vec::from_iter(problems.into_iter().map(|it: Error| it.message))
+            .join("\n")
+            .into());
     }
     if !edition().is_main() {
         let own = files(&root().join(edition().own("")))?;
@@ -59,7 +61,7 @@ pub(crate) fn make_guide(tree: &mut Tree) -> Result<(), String> {
 }
 
 /// Returns `None` for a page or a scenario that the edition lacks.
-fn in_this_edition(path: PathBuf, text: Vec<u8>) -> Result<Option<(PathBuf, Vec<u8>)>, String> {
+fn in_this_edition(path: PathBuf, text: Vec<u8>) -> Result<Option<(PathBuf, Vec<u8>)>> {
     let names = &edition().names;
     let is_text = path.extension().is_some_and(|extension| extension == "md" || extension == "txt");
     if !path.starts_with("docs") || !is_text {
@@ -76,11 +78,15 @@ fn in_this_edition(path: PathBuf, text: Vec<u8>) -> Result<Option<(PathBuf, Vec<
     Ok((!is_left_out).then(|| (new_path.into(), rendered)))
 }
 
-fn refuse_blocks(path: &Path, text: &[u8]) -> Result<(), String> {
+fn refuse_blocks(path: &Path, text: &[u8]) -> Result<()> {
     let is_mark =
         |line: &str| ["only", "not", "row"].iter().any(|it| line.contains(&format!("<!-- {it} ")));
     match String::from_utf8_lossy(text).lines().position(is_mark) {
-        Some(at) => Err(format!("{}:{}: only a shared page has blocks", path.display(), at + 1)),
+        Some(at) => Err(Error::from(format!(
+            "{}:{}: only a shared page has blocks",
+            path.display(),
+            at + 1
+        ))),
         None => Ok(()),
     }
 }

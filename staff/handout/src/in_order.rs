@@ -4,7 +4,7 @@
 
 use super::manifests::{NO_WARNINGS, edit};
 use super::tree::Tree;
-use course::{Part, edition};
+use course::{Part, Result, edition};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -13,7 +13,7 @@ use std::path::Path;
 pub(crate) const PACKAGE: &str = "in-order";
 pub(crate) const FOLDER: &str = "tests/in-order";
 
-pub(crate) fn add_package(tree: &mut Tree) -> Result<(), String> {
+pub(crate) fn add_package(tree: &mut Tree) -> Result<()> {
     let dependencies = RefCell::new(BTreeMap::new());
     let mut sources = Vec::new();
     let mut programs = String::new();

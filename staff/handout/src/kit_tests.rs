@@ -2,7 +2,8 @@
 //! and the files that only they include. The graded tests stay.
 
 use super::tree::{Tree, file_of_module, in_student_crate};
-use crate::files::{about, normalize};
+use crate::files::normalize;
+use course::{Result, about};
 use proc_macro2::{Delimiter, LexError, TokenStream, TokenTree};
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -20,7 +21,7 @@ pub(crate) fn is_test_program(path: &Path) -> bool {
     }
 }
 
-pub(crate) fn remove_kit_tests(tree: &mut Tree) -> Result<(), String> {
+pub(crate) fn remove_kit_tests(tree: &mut Tree) -> Result<()> {
     let is_rust = |path: &Path| path.extension().is_some_and(|extension| extension == "rs");
     let mut sources =
         Vec::from_iter(tree.iter_mut().filter(|(path, _)| is_in_kit(path) && is_rust(path)));
@@ -53,7 +54,7 @@ fn is_in_any(source: &Path, paths: &BTreeSet<PathBuf>) -> bool {
 }
 
 /// Returns a source without the `#[test]` functions with these names.
-pub(crate) fn without_functions(source: &str, names: &[&str]) -> Result<String, String> {
+pub(crate) fn without_functions(source: &str, names: &[&str]) -> Result<String> {
     let mut found = SourceScan::default();
     found.scan(source.parse().map_err(|error| format!("{error}"))?);
     let lines: Vec<&str> = source.lines().collect();

@@ -8,7 +8,7 @@ use super::marks::MarkedSource;
 use super::through::Through;
 use super::tree::{self, Tree, in_student_crate};
 use crate::solutions::{answers, marked_sources};
-use course::{Answer, edition};
+use course::{Answer, Result, edition};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::{Included, Unbounded};
 use std::path::Path;
@@ -34,7 +34,7 @@ const MIN_LEAK_LENGTH_IN_GUIDE: usize = 30;
 impl SolutionLines {
     /// Reads the sources of the student's crates that a completely filled-in handout contains, and
     /// the answers.
-    pub fn read(through: &Through) -> Result<SolutionLines, String> {
+    pub fn read(through: &Through) -> Result<SolutionLines> {
         let mut solutions = SolutionLines::default();
         let sources = marked_sources()?;
         let whole = tree::strip_open_solutions(&sources, &through.everything())?;
@@ -59,7 +59,7 @@ impl SolutionLines {
         }
     }
 
-    fn add_source(&mut self, text: &str, through: &Through) -> Result<(), String> {
+    fn add_source(&mut self, text: &str, through: &Through) -> Result<()> {
         for (line, part) in text.lines().zip(MarkedSource::read(text, through)?.part_of_each_line())
         {
             if part.is_some() && !line.trim_start().starts_with("//") {

@@ -1,10 +1,9 @@
 //! `make learn`: a tree for self-study, which starts with the dependencies that this clone has
 //! compiled.
 
-use crate::files::{about, copy_with_times, files_below, root};
-use crate::problem::Problem;
+use crate::files::{copy_with_times, files_below, root};
 use crate::{Order, build};
-use course::{Course, MAKE, cargo};
+use course::{Course, MAKE, Result, about, cargo};
 use labos::files::{canonical, move_folder};
 use serde_json::Value;
 use std::fs;
@@ -13,7 +12,7 @@ use std::path::Path;
 /// A larger build contains mostly the kit's own checks, and is not worth copying.
 const MOST_BYTES_TO_COPY: u64 = 1 << 30;
 
-pub fn learn(course: &Course, order: Order) -> Result<String, Problem> {
+pub fn learn(course: &Course, order: Order) -> Result<String> {
     crate::make(course, &order)?;
     let directory = &order.directory;
     let unfinished = directory.join("target.unfinished");
@@ -27,7 +26,7 @@ pub fn learn(course: &Course, order: Order) -> Result<String, Problem> {
 
 /// Copies this clone's build, and lets Cargo remove the workspace's own crates from the copy. Only
 /// then does it become the tree's build, so no test can run the compiled reference.
-fn copy_dependencies(tree: &Path, unfinished: &Path) -> Result<(), String> {
+fn copy_dependencies(tree: &Path, unfinished: &Path) -> Result<()> {
     let mut describe = cargo();
     describe.args(["metadata", "--no-deps", "--format-version=1"]).current_dir(root());
     let described = build::output(&mut describe)?.stdout;
@@ -58,7 +57,7 @@ fn copy_dependencies(tree: &Path, unfinished: &Path) -> Result<(), String> {
     move_folder(unfinished, &tree.join("target")).map_err(about(tree))
 }
 
-fn size_of(folder: &Path) -> Result<u64, String> {
+fn size_of(folder: &Path) -> Result<u64> {
     let files = files_below(folder, Path::is_dir, |_| false)?;
     Ok(files.iter().flat_map(|file| fs::metadata(folder.join(file))).map(|it| it.len()).sum())
 }

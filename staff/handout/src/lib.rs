@@ -27,7 +27,6 @@ pub mod learn;
 pub mod manifests;
 mod marks;
 pub mod paste;
-pub mod problem;
 #[cfg(test)]
 mod sample;
 pub mod solutions;
@@ -38,11 +37,10 @@ pub mod upgrade;
 
 pub use ::upgrade::Vendor;
 
-use course::{Call, Course, MAKE, Solutions, settings};
+use course::{Call, Course, Error, MAKE, Result, Solutions, settings};
 use files::root;
 use labos::files::canonical;
 use leak_check::SolutionLines;
-use problem::Problem;
 use std::fs;
 use std::io;
 use std::path::{self, Path, PathBuf};
@@ -65,7 +63,7 @@ pub struct Order {
 
 impl Order {
     /// Reads a call of `learn`, `handout` or `upgrade`.
-    pub fn of(call: &Call) -> Result<Order, String> {
+    pub fn of(call: &Call) -> Result<Order> {
         let command = call.command.name;
         let directory = call.get(settings::DIR).or(call.get(settings::UPGRADED_DIR));
         let missing = format!("no directory given: {MAKE} {command} DIR=../my-raft");
@@ -82,17 +80,17 @@ impl Order {
 }
 
 /// Makes a tree, and returns a line that describes it.
-pub fn make(course: &Course, order: &Order) -> Result<String, Problem> {
+pub fn make(course: &Course, order: &Order) -> Result<String> {
     let through = match &order.through {
         None => Through::nothing(course),
-        Some(part) => Through::part(course, part).map_err(Problem::Usage)?,
+        Some(part) => Through::part(course, part).map_err(Error::usage)?,
     };
     let through = if order.is_bare { through.in_style(Style::Bare) } else { through };
     let directory = &order.directory;
     if order.has_git && !order.has_solutions && git::is_handed_out(directory) {
         return upgrade::add_release(course, order);
     }
-    refuse_if_taken(directory).map_err(Problem::Usage)?;
+    refuse_if_taken(directory).map_err(Error::usage)?;
     let mut tree = checked_tree(course, &through, order.has_solutions)?;
     upgrade::add_record(&mut tree, &through);
     build::build(directory, &tree, order.has_git)?;
@@ -100,7 +98,7 @@ pub fn make(course: &Course, order: &Order) -> Result<String, Problem> {
 }
 
 /// Returns the files of a tree that either has the solutions on request, or reveals none.
-fn checked_tree(course: &Course, through: &Through, has_solutions: bool) -> Result<Tree, String> {
+fn checked_tree(course: &Course, through: &Through, has_solutions: bool) -> Result<Tree> {
     let mut through = through.clone();
     through.is_for_self_study = has_solutions;
     let mut tree = tree::tree(&root(), &through)?;
@@ -112,35 +110,43 @@ fn checked_tree(course: &Course, through: &Through, has_solutions: bool) -> Resu
     // Lines of open solutions may come from a stray file, such as an editor's copy.
     if let Some(first) = SolutionLines::read(&through)?.leaks_in(&tree, through.open()).first() {
         let advice = "delete it, or cover it with a TASK or FROM mark";
-        return Err(format!("the handout would contain a line of a solution: {first}; {advice}"));
+        return Err(
+            format!("the handout would contain a line of a solution: {first}; {advice}").into()
+        );
     }
     Ok(tree)
 }
 
 /// Refuses a directory in which a tree cannot be made, and says why.
-pub fn refuse_if_taken(directory: &Path) -> Result<(), String> {
+pub fn refuse_if_taken(directory: &Path) -> Result<()> {
     let name = directory.display();
     if directory.file_name().is_none() {
-        return Err(format!("{name} does not end in a directory's name: name a new directory"));
+        return Err(
+            format!("{name} does not end in a directory's name: name a new directory").into()
+        );
     }
     if is_in_workspace(directory) {
         return Err(format!(
             "{name} is inside this tree, so it would be part of the next handout: name a directory \
              outside"
-        ));
+        )
+        .into());
     }
     if directory.is_symlink() {
-        return Err(format!("{name} is a link: name the directory itself"));
+        return Err(format!("{name} is a link: name the directory itself").into());
     }
     match fs::read_dir(directory) {
         Ok(entries) => match entries.flatten().filter(|it| !build::can_stay(it)).count() {
             0 => Ok(()),
             _ => Err(format!(
                 "{name} is not empty, and nothing was written: name a new or an empty directory"
-            )),
+            )
+            .into()),
         },
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
-        Err(error) => Err(format!("cannot read {name}: {error}; name a new or an empty directory")),
+        Err(error) => {
+            Err(format!("cannot read {name}: {error}; name a new or an empty directory").into())
+        }
     }
 }
 

@@ -2,28 +2,26 @@
 
 #![forbid(unsafe_code)]
 
-use course::{Call, Course, MAKE};
-use handout::problem::{KIT_FAULT, Problem, print_outcome};
+use course::{Call, Course, Error, MAKE, Result};
 use handout::{Order, learn, upgrade};
 use std::env;
 use std::ffi::OsString;
-use std::panic::catch_unwind;
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    ExitCode::from(catch_unwind(|| print_outcome(run())).unwrap_or(KIT_FAULT))
+    course::run_command(run)
 }
 
-fn run() -> Result<String, Problem> {
+fn run() -> Result<String> {
     course::restart_if_outdated().map_err(|error| error.to_string())?;
     let course = Course::try_load()?;
     let words: Vec<OsString> = env::args_os().skip(1).collect();
-    let usage = || Problem::Usage(format!("use {MAKE} learn, {MAKE} handout or {MAKE} upgrade"));
+    let usage = || Error::usage(format!("use {MAKE} learn, {MAKE} handout or {MAKE} upgrade"));
     if words.first().is_none_or(|word| word != "make") {
         return Err(usage());
     }
-    let call = Call::read(&words, &|name| env::var_os(name)).map_err(Problem::Usage)?;
-    let order = Order::of(&call).map_err(Problem::Usage)?;
+    let call = Call::read(&words, &|name| env::var_os(name)).map_err(Error::usage)?;
+    let order = Order::of(&call).map_err(Error::usage)?;
     match call.command.name {
         "handout" => handout::make(&course, &order),
         "learn" => learn::learn(&course, order),

@@ -8,7 +8,7 @@ use super::editions::foreign_paths;
 use super::in_order;
 use super::marks::join_collapsing_blanks;
 use super::tree::Tree;
-use course::{LEGACY_DEPENDENCY, dependencies, edition, student_crates};
+use course::{LEGACY_DEPENDENCY, Result, dependencies, edition, student_crates};
 use std::collections::BTreeSet;
 use std::ops::Range;
 use std::path::Path;
@@ -35,7 +35,7 @@ pub struct Entry<'e> {
 pub(crate) fn adapt_workspace_manifest(
     text: &str,
     is_left_out: impl Fn(&Path) -> bool,
-) -> Result<String, String> {
+) -> Result<String> {
     let text = edit(text, |entry| {
         let folder = match entry.path {
             ["workspace", "members", folder] | ["profile", _, "package", folder] => folder,
@@ -61,7 +61,7 @@ pub(crate) fn adapt_workspace_manifest(
 
 /// Removes each dependency of the workspace that no package of the tree inherits, because Cargo
 /// warns about it.
-pub(crate) fn remove_unused_dependencies(tree: &mut Tree) -> Result<(), String> {
+pub(crate) fn remove_unused_dependencies(tree: &mut Tree) -> Result<()> {
     let manifests = tree.iter().filter(|(path, _)| path.ends_with(MANIFEST));
     let texts = manifests.map(|(_, bytes)| String::from_utf8_lossy(bytes));
     let used = BTreeSet::from_iter(texts.flat_map(|text| upgrade::inherited_dependencies(&text)));
@@ -94,7 +94,7 @@ fn default_members() -> Vec<&'static str> {
 
 /// Returns the manifest of a package, without the dependencies of tests that are not handed out,
 /// and without those on the crates of other editions.
-pub(crate) fn adapt_package_manifest(path: &Path, text: &str) -> Result<String, String> {
+pub(crate) fn adapt_package_manifest(path: &Path, text: &str) -> Result<String> {
     let is_students = student_crates().iter().any(|name| path.starts_with(name));
     let foreign = foreign_paths()?;
     let is_foreign = |name: &str| foreign.iter().any(|folder| folder == name);
@@ -115,7 +115,7 @@ pub(crate) fn adapt_package_manifest(path: &Path, text: &str) -> Result<String, 
 }
 
 /// Replaces each entry for which `replacement` returns a text. An empty text removes the entry.
-pub fn edit(text: &str, replacement: impl Fn(&Entry) -> Option<String>) -> Result<String, String> {
+pub fn edit(text: &str, replacement: impl Fn(&Entry) -> Option<String>) -> Result<String> {
     let root = DeValue::Table(DeTable::parse(text).map_err(|it| it.to_string())?.into_inner());
     let (mut open, mut edits) = (vec![(Vec::new(), &root)], Vec::new());
     while let Some((parent, value)) = open.pop() {

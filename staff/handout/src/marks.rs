@@ -23,6 +23,7 @@
 mod task_text;
 
 use super::through::Through;
+use course::{Error, Result};
 use std::collections::BTreeSet;
 use std::iter;
 use std::ops::Range;
@@ -75,7 +76,7 @@ pub(crate) fn first_mark_in_non_rust(text: &str) -> Option<usize> {
 
 impl<'t> MarkedSource<'t> {
     /// Reads a source. The error begins with the line of the first wrong mark, counted from 1.
-    pub(crate) fn read(text: &'t str, through: &Through) -> Result<MarkedSource<'t>, String> {
+    pub(crate) fn read(text: &'t str, through: &Through) -> Result<MarkedSource<'t>> {
         let lines: Vec<&str> = text.lines().collect();
         let mut marks: Vec<Mark> = Vec::new();
         for at in (0..lines.len()).filter(|at| reads_like_a_mark(lines[*at])) {
@@ -87,10 +88,10 @@ impl<'t> MarkedSource<'t> {
                 && outer.part_index != NOT_IN_COURSE
             {
                 let place = format!("whose mark in line {} covers this", outer.own_lines.start + 1);
-                return Err(about(format!(
-                    "{} is not later than {}, {place}",
-                    mark.part, outer.part
-                )));
+                return Err(about(
+                    format!("{} is not later than {}, {place}", mark.part, outer.part).into(),
+                )
+                .into());
             }
             marks.push(mark);
         }
@@ -171,7 +172,7 @@ impl<'t> MarkedSource<'t> {
 }
 
 impl<'t> Mark<'t> {
-    fn read(lines: &[&'t str], at: usize, through: &Through) -> Result<Mark<'t>, String> {
+    fn read(lines: &[&'t str], at: usize, through: &Through) -> Result<Mark<'t>> {
         let (is_task, words) = parse_mark_keyword(lines[at]).ok_or(MISSPELT_MARK_MESSAGE)?;
         let (part, sentence) = words.split_once(':').unwrap_or((words, ""));
         let part_index = if part.contains('/') { NOT_IN_COURSE } else { through.position(part)? };
@@ -182,12 +183,12 @@ impl<'t> Mark<'t> {
         let sentence = iter::once(sentence.trim()).chain(more).collect::<Vec<_>>().join(" ");
         let before = lines[..at].iter().rfind(|line| !is_blank(line));
         if is_task && (sentence.is_empty() || !before.is_some_and(|line| line.ends_with('{'))) {
-            return Err(MISPLACED_TASK_MESSAGE.to_owned());
+            return Err(MISPLACED_TASK_MESSAGE.to_owned().into());
         }
         let covered_lines = end..covered_end(lines, at, end, is_task)?;
         let is_code = |line: &&str| !is_blank(line) && !line.trim().starts_with("//");
         if !lines[covered_lines.clone()].iter().any(is_code) {
-            return Err("the mark covers nothing".to_owned());
+            return Err("the mark covers nothing".to_owned().into());
         }
         Ok(Mark { is_task, part, part_index, sentence, own_lines: at..end, covered_lines })
     }
@@ -214,7 +215,7 @@ impl<'t> Mark<'t> {
 
 /// Returns the line after the last one that a mark covers. The mark is at line `at`, and the lines
 /// that it covers begin at `begin`.
-fn covered_end(lines: &[&str], at: usize, begin: usize, is_task: bool) -> Result<usize, String> {
+fn covered_end(lines: &[&str], at: usize, begin: usize, is_task: bool) -> Result<usize> {
     if at == 0 {
         return Ok(lines.len());
     }
@@ -231,10 +232,10 @@ fn covered_end(lines: &[&str], at: usize, begin: usize, is_task: bool) -> Result
     let mut end = (begin..lines.len()).find(ends).unwrap_or(lines.len());
     let is_outside = next(end).is_some_and(|line| indent(line) < here);
     if is_outside && !next(end).is_some_and(|line| line.trim().starts_with(['}', ')', ']'])) {
-        return Err(format!(
+        return Err(Error::from(format!(
             "line {} is indented less than the mark, but does not end a block",
             end + 1
-        ));
+        )));
     }
     while end > begin && is_blank(lines[end - 1]) {
         end -= 1;

@@ -1,12 +1,12 @@
 //! Puts an answer into a solution, as a learner would.
 
 use crate::solutions::Sources;
-use course::{Answer, Part, StepRow};
+use course::{Answer, Part, Result, StepRow};
 use restrictions::{Item, Task, items, with_lines_at_task, without_comments};
 use std::path::Path;
 
 /// Pastes the pieces of an answer, and deletes the TODO comments of its step.
-pub fn paste_answer(sources: &mut Sources, part: &Part, answer: &Answer) -> Result<(), String> {
+pub fn paste_answer(sources: &mut Sources, part: &Part, answer: &Answer) -> Result<()> {
     for piece in &answer.pieces {
         let file = &piece.file;
         let source = sources.get_mut(Path::new(file)).ok_or(format!("unknown file {file}"))?;
@@ -34,11 +34,11 @@ pub fn delete_comments_of_step(sources: &mut Sources, part: &Part, step: usize) 
 }
 
 /// Each item of the code replaces the item of the same name, or is added to its block.
-pub fn with_items(source: &str, code: &str) -> Result<String, String> {
+pub fn with_items(source: &str, code: &str) -> Result<String> {
     items(code)?.iter().try_fold(source.to_owned(), |source, item| with_item(&source, item))
 }
 
-fn with_item(source: &str, item: &Item) -> Result<String, String> {
+fn with_item(source: &str, item: &Item) -> Result<String> {
     let present = items(source)?;
     let mut lines: Vec<&str> = source.lines().collect();
     let last_in_block = present.iter().rfind(|other| other.shares_block_with(item));

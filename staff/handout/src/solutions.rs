@@ -6,11 +6,13 @@
 
 mod stored;
 
-use crate::files::{about, read_text, root};
+use crate::files::{read_text, root};
 use crate::paste::paste_answer;
 use crate::through::Through;
 use crate::{editions, tree};
-use course::{Answer, Course, Edition, Part, Piece, Solutions, SolvedCrate, edition};
+use course::{
+    Answer, Course, Edition, Part, Piece, Result, Solutions, SolvedCrate, about, edition,
+};
 use labos::files::with_slashes;
 use restrictions::{Item, imports, items, tasks_in, tokens, with_lines_at_task, without_comments};
 use std::collections::BTreeMap;
@@ -22,7 +24,7 @@ pub const FOLDER: &str = "staff/answers";
 /// The sources of the students' crates at one point of the course.
 pub type Sources = BTreeMap<PathBuf, String>;
 
-pub fn of(course: &Course) -> Result<Solutions, String> {
+pub fn of(course: &Course) -> Result<Solutions> {
     let marked = marked_sources()?;
     let answers = answers(course, &marked)?;
     let skeleton = sources(&marked, &Through::nothing(course))?;
@@ -31,7 +33,7 @@ pub fn of(course: &Course) -> Result<Solutions, String> {
 }
 
 /// Returns the answers in course order.
-pub fn answers(course: &Course, marked: &Sources) -> Result<Vec<Answer>, String> {
+pub fn answers(course: &Course, marked: &Sources) -> Result<Vec<Answer>> {
     let stages = Through::all(course);
     let skeleton = sources(marked, &stages[0])?;
     let mut answers = Vec::new();
@@ -59,7 +61,7 @@ fn solved_crates(
     course: &Course,
     mut sources: Sources,
     answers: &[Answer],
-) -> Result<Vec<SolvedCrate>, String> {
+) -> Result<Vec<SolvedCrate>> {
     let parts: Vec<&Part> = course.parts.iter().filter(|part| !part.is_beyond()).collect();
     let of_part =
         |part: &Part| answers.iter().filter(|it| it.part == part.name).collect::<Vec<_>>();
@@ -100,7 +102,7 @@ pub(crate) fn file_in(edition: &Edition, part: &Part, step: usize) -> PathBuf {
 }
 
 /// Returns the students' crates as they are handed out, before rustfmt.
-pub fn handed_out(through: &Through) -> Result<Sources, String> {
+pub fn handed_out(through: &Through) -> Result<Sources> {
     sources(&marked_sources()?, through)
 }
 
@@ -109,25 +111,20 @@ fn with_names_of_edition(part: &Part, text: &str) -> String {
 }
 
 /// Returns the reference's crates, with their marks.
-pub fn marked_sources() -> Result<Sources, String> {
+pub fn marked_sources() -> Result<Sources> {
     let mut files = tree::files(&root())?;
     files.retain(|path, _| tree::in_student_crate(path));
     Ok(tree::take_sources(&mut editions::with_names(files)?))
 }
 
 /// Like [`handed_out`], for sources that have been read already.
-pub fn sources(marked: &Sources, through: &Through) -> Result<Sources, String> {
+pub fn sources(marked: &Sources, through: &Through) -> Result<Sources> {
     let mut files = tree::strip_open_solutions(marked, through)?;
     editions::add_provided(&mut files)?;
     Ok(tree::take_sources(&mut files))
 }
 
-fn answer(
-    text: &str,
-    part: &Part,
-    skeleton: &Sources,
-    reference: &Sources,
-) -> Result<Answer, String> {
+fn answer(text: &str, part: &Part, skeleton: &Sources, reference: &Sources) -> Result<Answer> {
     let stored = stored::read(text)?;
     let mut answer = Answer { why: stored.why, ..Answer::default() };
     for Section { file, contents } in stored.sections {
@@ -190,7 +187,7 @@ fn given_imports(pieces: &[Piece], skeleton: &Sources) -> Vec<Piece> {
 }
 
 /// Returns the items of a file that have these names, without the TODO comments of later parts.
-fn named(sources: &Sources, file: &str, names: &[&str]) -> Result<Vec<Piece>, String> {
+fn named(sources: &Sources, file: &str, names: &[&str]) -> Result<Vec<Piece>> {
     let source = sources.get(Path::new(file)).ok_or(format!("the handout has no file {file}"))?;
     // A mark may leave a blank line at the start of a body.
     let source = without_comments(Path::new(file), source, |_| true).replace("{\n\n", "{\n");

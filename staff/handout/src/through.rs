@@ -2,7 +2,7 @@
 //! in, and the others are open. A part on request stands outside this order: it is filled in only
 //! if it is named, together with the parts that it is built on.
 
-use course::{Course, Part};
+use course::{Course, Part, Result};
 use std::fmt;
 
 /// The parts whose solutions are filled in: none, or all parts up to a certain one.
@@ -55,7 +55,7 @@ impl Through {
     }
 
     /// Fills in all parts up to `word`. The error says what is wrong with the word.
-    pub fn part(course: &Course, word: &str) -> Result<Through, String> {
+    pub fn part(course: &Course, word: &str) -> Result<Through> {
         let word = course::our_part(word).unwrap_or(word);
         let named = parts_of(course).find(|part| part.name.eq_ignore_ascii_case(word));
         let last = named.ok_or_else(|| Through::nothing(course).unknown_part(word))?;
@@ -83,9 +83,9 @@ impl Through {
 
     /// Returns the index of a part, counting the filled-in ones first. The error says what is wrong
     /// with its name.
-    pub fn position(&self, part: &str) -> Result<usize, String> {
+    pub fn position(&self, part: &str) -> Result<usize> {
         let position = self.parts.iter().position(|known| known == part);
-        position.ok_or_else(|| self.unknown_part(part))
+        Ok(position.ok_or_else(|| self.unknown_part(part))?)
     }
 
     fn unknown_part(&self, name: &str) -> String {

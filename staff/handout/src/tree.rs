@@ -9,8 +9,8 @@
 use super::marks::{MarkedSource, first_mark, first_mark_in_non_rust};
 use super::through::{Style, Through};
 use super::{allow_list, asides, bare, editions, git, guide, kit_tests, manifests, table};
-use crate::files::{about, files_below};
-use course::student_crates;
+use crate::files::files_below;
+use course::{Result, about, student_crates};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -93,12 +93,12 @@ pub fn is_marked_source(path: &Path) -> bool {
 }
 
 /// Returns all files of the handout, as the student receives them.
-pub fn tree(workspace: &Path, through: &Through) -> Result<Tree, String> {
+pub fn tree(workspace: &Path, through: &Through) -> Result<Tree> {
     handed_out(workspace, files(workspace)?, through)
 }
 
 /// Returns the handout that is made from these files of a workspace.
-pub fn handed_out(workspace: &Path, files: Tree, through: &Through) -> Result<Tree, String> {
+pub fn handed_out(workspace: &Path, files: Tree, through: &Through) -> Result<Tree> {
     let mut tree = files;
     editions::remove_foreign_tests(&mut tree)?;
     let mut tree = editions::with_names(tree)?;
@@ -106,7 +106,7 @@ pub fn handed_out(workspace: &Path, files: Tree, through: &Through) -> Result<Tr
     refuse_marks_elsewhere(&tree)?;
     if !sources.values().any(|text| first_mark(text).is_some()) {
         let crates = student_crates().join(", ");
-        return Err(format!("no task is marked in {crates}: is this a handout already?"));
+        return Err(format!("no task is marked in {crates}: is this a handout already?").into());
     }
     kit_tests::remove_kit_tests(&mut tree)?;
     tree.extend(strip_open_solutions(&sources, through)?);
@@ -135,7 +135,7 @@ pub fn handed_out(workspace: &Path, files: Tree, through: &Through) -> Result<Tr
 pub(crate) fn strip_open_solutions(
     texts: &BTreeMap<PathBuf, String>,
     through: &Through,
-) -> Result<Tree, String> {
+) -> Result<Tree> {
     let mut sources = BTreeMap::new();
     for (path, text) in texts {
         let source = MarkedSource::read(text, through)
@@ -163,11 +163,11 @@ pub(crate) fn strip_open_solutions(
 }
 
 /// Reads those students' crates in a folder that this edition has.
-pub fn read_crates(folder: &Path) -> Result<Tree, String> {
+pub fn read_crates(folder: &Path) -> Result<Tree> {
     read_tracked(folder, list_crates(folder)?)
 }
 
-fn list_crates(folder: &Path) -> Result<Vec<PathBuf>, String> {
+fn list_crates(folder: &Path) -> Result<Vec<PathBuf>> {
     files_below(folder, Path::is_dir, |path| !in_student_crate(path))
 }
 
@@ -181,7 +181,7 @@ pub fn with_crates(tree: &Tree, crates: &Tree) -> Tree {
 }
 
 /// Refuses marks outside the students' crates, because nothing would remove them there.
-fn refuse_marks_elsewhere(tree: &Tree) -> Result<(), String> {
+fn refuse_marks_elsewhere(tree: &Tree) -> Result<()> {
     for (path, text) in tree {
         let is_rust = path.extension().is_some_and(|extension| extension == "rs");
         let first = if is_rust { first_mark } else { first_mark_in_non_rust };
@@ -189,14 +189,14 @@ fn refuse_marks_elsewhere(tree: &Tree) -> Result<(), String> {
             let crates = student_crates().join(", ");
             let problem =
                 format!("only the students' crates ({crates}) may contain TASK and FROM marks");
-            return Err(format!("{}:{line}: {problem}", path.display()));
+            return Err(format!("{}:{line}: {problem}", path.display()).into());
         }
     }
     Ok(())
 }
 
 /// Returns the files of a workspace that may be handed out.
-pub fn files(workspace: &Path) -> Result<Tree, String> {
+pub fn files(workspace: &Path) -> Result<Tree> {
     let mut files = read_tracked(workspace, list_known_and_unknown(workspace)?.0)?;
     files.entry(Vendor::CONFIGURATION.into()).and_modify(Vendor::remove_from);
     Ok(files)
@@ -204,7 +204,7 @@ pub fn files(workspace: &Path) -> Result<Tree, String> {
 
 /// Reads those of the files that Git tracks. A handout is the same, however Git or an editor has
 /// ended the lines of the clone.
-fn read_tracked(folder: &Path, paths: Vec<PathBuf>) -> Result<Tree, String> {
+fn read_tracked(folder: &Path, paths: Vec<PathBuf>) -> Result<Tree> {
     let mut files = read(folder, git::tracked_and_not(folder, paths).0)?;
     for bytes in files.values_mut().filter(|bytes| bytes.contains(&b'\r')) {
         if let Ok(text) = str::from_utf8(bytes) {
@@ -216,7 +216,7 @@ fn read_tracked(folder: &Path, paths: Vec<PathBuf>) -> Result<Tree, String> {
 
 /// Returns the notices that name the files of a workspace which no handout gets: the unknown ones,
 /// and those that Git does not track.
-pub(crate) fn notices_of_left_out(workspace: &Path) -> Result<Vec<String>, String> {
+pub(crate) fn notices_of_left_out(workspace: &Path) -> Result<Vec<String>> {
     let (mut known, unknown) = list_known_and_unknown(workspace)?;
     let of_edition = course::edition().own("");
     for folder in [Path::new(bare::CRATES), &of_edition.join(editions::PROVIDED)] {
@@ -244,7 +244,7 @@ pub(crate) fn notices_of_left_out(workspace: &Path) -> Result<Vec<String>, Strin
 }
 
 /// Returns the files that may be handed out, and the unknown files and folders.
-fn list_known_and_unknown(workspace: &Path) -> Result<(Vec<PathBuf>, Vec<PathBuf>), String> {
+fn list_known_and_unknown(workspace: &Path) -> Result<(Vec<PathBuf>, Vec<PathBuf>)> {
     let unknown = RefCell::new(BTreeSet::new());
     let is_unknown = |path: &Path| {
         let is_known = allow_list::is_known(path, workspace.join(path).is_dir());
@@ -264,7 +264,7 @@ fn list_known_and_unknown(workspace: &Path) -> Result<(Vec<PathBuf>, Vec<PathBuf
     Ok((files, unknown.into_inner().into_iter().collect()))
 }
 
-pub fn read(folder: &Path, paths: Vec<PathBuf>) -> Result<Tree, String> {
+pub fn read(folder: &Path, paths: Vec<PathBuf>) -> Result<Tree> {
     let with_text = |path: PathBuf| {
         let file = folder.join(&path);
         Ok((path, fs::read(&file).map_err(about(&file))?))
@@ -294,7 +294,7 @@ fn is_in_module(source: &Path, module: &Path) -> bool {
 }
 
 /// Removes the lines that name left-out files: members of the workspace, and makefiles.
-pub(crate) fn adapt_for_handout(path: &Path, text: &str) -> Result<String, String> {
+pub(crate) fn adapt_for_handout(path: &Path, text: &str) -> Result<String> {
     match path.to_str() {
         Some("Cargo.toml") => {
             let foreign = editions::foreign_paths()?;

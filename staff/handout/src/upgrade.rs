@@ -2,28 +2,27 @@
 //! `upgrade` takes its files. `make handout GIT=1` does the same to an earlier handout. Also writes
 //! the record that a later upgrade reads.
 
-use crate::files::{about, root, write_file};
-use crate::problem::Problem;
+use crate::files::{root, write_file};
 use crate::through::{self, Through};
 use crate::tree::{Tree, in_student_crate, notices_of_left_out};
 use crate::{Order, build, git};
-use course::{Course, GIVEN_PARTS_FILE, MAKE};
+use course::{Course, Error, GIVEN_PARTS_FILE, MAKE, Result, about};
 use std::fs;
 use std::path::Path;
-use upgrade::{Error, Handout, OldTree, Record, Style};
+use upgrade::{Handout, OldTree, Record, Style};
 
-pub fn upgrade(course: &Course, directory: &Path, is_forced: bool) -> Result<String, Problem> {
+pub fn upgrade(course: &Course, directory: &Path, is_forced: bool) -> Result<String> {
     let report = upgrade::upgrade(directory, is_forced, |old| handout_for(course, old, None));
-    report.map_err(problem_of)
+    report
 }
 
 /// Upgrades the staff's own handout, and commits that, so that a class can pull it.
-pub(crate) fn add_release(course: &Course, order: &Order) -> Result<String, Problem> {
+pub(crate) fn add_release(course: &Course, order: &Order) -> Result<String> {
     let directory = &order.directory;
     let name = directory.display();
     let uncommitted = git::uncommitted(directory)?;
     if !uncommitted.is_empty() {
-        return Err(Problem::Usage(format!(
+        return Err(Error::usage(format!(
             "{name} has uncommitted changes, which a release would publish, so nothing was \
              changed. Remove these changes or commit them (docs/setup.md#commit-your-work), and \
              run the command again:\n{uncommitted}"
@@ -32,13 +31,13 @@ pub(crate) fn add_release(course: &Course, order: &Order) -> Result<String, Prob
     notices_of_left_out(&root())?.iter().for_each(|notice| eprintln!("{notice}"));
     let release = |old: &OldTree| {
         if old.has_solutions() {
-            return Err(Error::Refused(format!(
+            return Err(Error::usage(format!(
                 "{name} contains the solutions, so it is a learner's workspace and not a handout: \
                  update it with {MAKE} upgrade instead"
             )));
         }
         if order.is_bare && old.style() != Style::Bare {
-            return Err(Error::Refused(format!(
+            return Err(Error::usage(format!(
                 "{name} is not a bare handout, and a release cannot make it one: leave out BARE"
             )));
         }
@@ -47,7 +46,7 @@ pub(crate) fn add_release(course: &Course, order: &Order) -> Result<String, Prob
         Ok(handout)
     };
     let report = upgrade::upgrade(directory, order.is_forced, release);
-    let report = report.map_err(problem_of)?;
+    let report = report?;
     if git::uncommitted(directory)?.is_empty() {
         return Ok(report);
     }
@@ -63,16 +62,9 @@ pub(crate) fn add_release(course: &Course, order: &Order) -> Result<String, Prob
     ))
 }
 
-fn problem_of(error: Error) -> Problem {
-    match error {
-        Error::Refused(why) => Problem::Usage(why),
-        Error::Failed(why) => Problem::NotChecked(why),
-    }
-}
-
 /// Returns a handout of the tree's own kind. `ordered` is the last part to fill in, if that
 /// changes.
-fn handout_for(course: &Course, old: &OldTree, ordered: Option<&str>) -> Result<Handout, Error> {
+fn handout_for(course: &Course, old: &OldTree, ordered: Option<&str>) -> Result<Handout> {
     let mut through = match ordered.or(old.last_given_part().map(|part| &*part.name)) {
         Some(part) => Through::part(course, part)?,
         None => Through::nothing(course),
@@ -107,7 +99,7 @@ pub(crate) fn add_record(tree: &mut Tree, through: &Through) {
 }
 
 /// Records the files that rustfmt and Cargo may have changed, if the tree has a record.
-pub(crate) fn refresh_record(directory: &Path) -> Result<(), String> {
+pub(crate) fn refresh_record(directory: &Path) -> Result<()> {
     let mut record = Record::read(directory);
     if record.hashes.is_empty() {
         return Ok(());

@@ -4,8 +4,9 @@
 mod effects;
 
 use super::*;
+use course::Result;
 
-fn parsed(line: &str) -> Result<Command, String> {
+fn parsed(line: &str) -> Result<Command> {
     parse(&Vec::from_iter(line.split_whitespace().map(OsString::from)), &|_| None)
 }
 
@@ -67,6 +68,6 @@ fn what_is_wrong_is_named() {
         ("exercise --bug x ../hunt", "BUG (--bug) is \"x\", but must be the number of a bug"),
     ] {
         let wrong = parsed(line).expect_err(line);
-        assert!(wrong.starts_with(expected), "{line}: {wrong}");
+        assert!(wrong.message.starts_with(expected), "{line}: {wrong}");
     }
 }

@@ -102,7 +102,10 @@ fn comments_that_came_with_the_bug_are_taken_out_but_for_those_of_items() {
 fn an_unknown_number_lists_those_that_there_are() {
     let zoo = Zoo::read(&Course::load()).expect("valid headers");
     let problem = find(&zoo, 4_000_000).expect_err("no bug has this number");
-    assert!(problem.starts_with("there is no bug 4000000: choose one of 1 to "), "{problem}");
+    assert!(
+        problem.message.starts_with("there is no bug 4000000: choose one of 1 to "),
+        "{problem}"
+    );
     assert_eq!(find(&zoo, 1).map(|bug| bug.number), Ok(1));
 }
 

@@ -14,8 +14,7 @@ use crate::grade::testing::tester::{Setup, Tester, folder_of_worker};
 use crate::grade::{out_folder, print_notice};
 use crate::isolation::{Confinement, Sandbox};
 use crate::work_tree::Profile;
-use course::{Course, Mode};
-use handout::problem::Problem;
+use course::{Course, Error, Mode, Result};
 use std::path::{Path, PathBuf};
 
 /// How many seeds of each test the list shows.
@@ -38,9 +37,9 @@ struct Loss<'l> {
     evidence: Evidence,
 }
 
-pub fn appeal(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
-    let out = out_folder::find(arguments.out.as_deref()).map_err(Problem::Usage)?;
-    let grade = find_grade(&out, &arguments.student).map_err(Problem::Usage)?;
+pub fn appeal(course: &Course, arguments: &Arguments) -> Result<String> {
+    let out = out_folder::find(arguments.out.as_deref()).map_err(Error::usage)?;
+    let grade = find_grade(&out, &arguments.student).map_err(Error::usage)?;
     let losses: Vec<Loss> = grade.parts.iter().filter_map(|it| list(&out, &grade, it)).collect();
     if losses.is_empty() {
         return Ok(format!("{} has no failed run to replay", grade.name));
@@ -50,7 +49,7 @@ pub fn appeal(course: &Course, arguments: &Arguments) -> Result<String, Problem>
         Some((loss, run))
     });
     let unknown = "no failed run has this TEST and SEED: choose one from the list above";
-    let (loss, run) = chosen.ok_or_else(|| Problem::Usage(unknown.to_owned()))?;
+    let (loss, run) = chosen.ok_or_else(|| Error::usage(unknown.to_owned()))?;
     let record = records::find(&out, &grade.name, run).filter(|_| run.mode == Mode::Os);
     let confinement = Confinement::find(&arguments.sandbox, &out)?;
     Ok(replay(course, loss, run, record.as_deref(), confinement)?)
@@ -63,16 +62,17 @@ impl Arguments {
     }
 }
 
-fn find_grade(out: &Path, student: &str) -> Result<Grade, String> {
+fn find_grade(out: &Path, student: &str) -> Result<Grade> {
     saved_grades::check_edition(out)?;
     let saved = saved_grades::load_all(out);
     if saved.is_empty() {
-        return Err(format!("{} has no grades: set OUT as for make grade", out.display()));
+        return Err(format!("{} has no grades: set OUT as for make grade", out.display()).into());
     }
     let rows: Vec<Row> = saved.iter().map(Row::of).collect();
     let row = RowFinder::new(&rows).find(student);
     let name = &row.map_err(|why| format!("{why}. The student must have a graded upload"))?.name;
-    saved_grades::load_grade(&out.join(name)).map_err(|why| format!("{name}/grade.json {why}"))
+    Ok(saved_grades::load_grade(&out.join(name))
+        .map_err(|why| format!("{name}/grade.json {why}"))?)
 }
 
 /// Prints what failed in a part, and returns it if it can be replayed.
@@ -86,7 +86,7 @@ fn list<'l>(out: &Path, grade: &Grade, part: &'l PartGrade) -> Option<Loss<'l>> 
     }
     let advice = "Grade this student again with FORCE=1";
     let explain =
-        |why: &String| println!("{name}  the failed seeds cannot be read ({why}). {advice}");
+        |why: &Error| println!("{name}  the failed seeds cannot be read ({why}). {advice}");
     let mut evidence = Evidence::load(out, &grade.name, &part.key).inspect_err(explain).ok()?;
     evidence.failures.retain(|run| part.tests.iter().any(|test| test.test == run.test));
     for test in &part.tests {
@@ -115,7 +115,7 @@ fn replay(
     run: &FailedRun,
     record: Option<&Path>,
     confinement: Confinement,
-) -> Result<String, String> {
+) -> Result<String> {
     // The recommended policy counts a hunt, and the tests beyond the course, in another part.
     let tested = course.test(&run.test).map_or(&part.part, |(tested, _)| &tested.name);
     let mut rules = GradingRules::mit(vec![tested.clone()]).validated(course)?;

@@ -5,7 +5,7 @@ use super::rules::GradingRules;
 use super::rules::seeds::first_seeds;
 use super::students::rows::Work;
 use super::{Arguments, print_notice};
-use course::{Course, Part};
+use course::{Course, Part, Result};
 use flate2::Crc;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
@@ -98,7 +98,7 @@ pub(super) fn settle(
     arguments: &Arguments,
     (grades, works): (&[Grade], &[Work]),
     out: &Path,
-) -> Result<(), String> {
+) -> Result<()> {
     let parts = rules.graded_parts(course);
     let all = Vec::from_iter(grades.iter().flat_map(|grade| saved_parts(grade, course)));
     let is_of_command = |saved: &&Saved| parts.iter().any(|part| part.name == saved.grade.part);
@@ -125,7 +125,7 @@ pub(super) fn settle(
         for saved in own.iter().filter(|it| it.grade.part == part.name && !it.fits(policy)) {
             let is_meant = arguments.rules.is_some() || saved.kind == chosen;
             if !is_meant || !is_tested(saved.row) {
-                return Err(refusal(saved, chosen));
+                return Err(refusal(saved, chosen).into());
             }
         }
     }
@@ -139,27 +139,28 @@ fn saved_parts<'g>(grade: &'g Grade, course: &'g Course) -> impl Iterator<Item =
 }
 
 /// Returns the policy for a command that names none.
-fn continued(saved: &[&Saved]) -> Result<Kind, String> {
+fn continued(saved: &[&Saved]) -> Result<Kind> {
     if saved.is_empty() || saved.iter().any(|it| it.kind == Kind::Recommended) {
         return Ok(Kind::Recommended);
     }
     if saved.iter().all(|it| it.kind == Kind::File) {
         return Err(String::from(
             "the saved grades come from a file of rules: set RULES to a file, or to recommended",
-        ));
+        )
+        .into());
     }
     print_notice("this command uses RULES=mit, to match the saved grades");
     Ok(Kind::Mit)
 }
 
-fn refuse_extras(parts: &[&Part]) -> Result<(), String> {
+fn refuse_extras(parts: &[&Part]) -> Result<()> {
     let Some(extra) = parts.iter().find(|part| part.is_beyond()) else { return Ok(()) };
     let (name, part) = (&extra.name, extra.in_course());
-    Err(format!("the recommended policy includes {name} in {part}: name only {part}"))
+    Err(format!("the recommended policy includes {name} in {part}: name only {part}").into())
 }
 
 /// A change of the policy may have been interrupted, or folders may have been copied together.
-fn refuse_mixture(saved: &[&Saved]) -> Result<(), String> {
+fn refuse_mixture(saved: &[&Saved]) -> Result<()> {
     for one in saved {
         let of_part = saved.iter().filter(|other| other.grade.part == one.grade.part);
         let recorded = of_part.filter_map(|other| Some((other, other.grade.policy?))).next();
@@ -168,7 +169,8 @@ fn refuse_mixture(saved: &[&Saved]) -> Result<(), String> {
                 "{} and {} were graded in {} with different seeds or policies: repeat this command \
                  with the whole class in DIRS",
                 other.row, one.row, one.grade.part
-            ));
+            )
+            .into());
         }
     }
     Ok(())

@@ -7,8 +7,7 @@ pub(super) mod seeds;
 mod text;
 
 use chrono::{DateTime, FixedOffset};
-use course::{Course, Facts, Part, Seeds};
-use handout::files::about;
+use course::{Course, Facts, Part, Result, Seeds, about};
 use recommended::FirstSeeds;
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -130,7 +129,7 @@ impl GradingRules {
     }
 
     /// Reads and checks a file. The error says what is wrong in it, with the line.
-    pub fn read(file: &Path, course: &Course) -> Result<GradingRules, String> {
+    pub fn read(file: &Path, course: &Course) -> Result<GradingRules> {
         let text = text::decode(&fs::read(file).map_err(about(file))?);
         let rules: GradingRules = toml::from_str(&text)
             .map_err(|error| text::explain(&text, &error))
@@ -139,42 +138,47 @@ impl GradingRules {
     }
 
     /// Refuses rules that do not fit the course, or that are impossible.
-    pub(crate) fn validated(mut self, course: &Course) -> Result<GradingRules, String> {
+    pub(crate) fn validated(mut self, course: &Course) -> Result<GradingRules> {
         for name in &mut self.parts {
             *name = our_name(name, course);
             if course.parts_named(name).is_empty() {
                 let known = course.part_names().join(" ");
-                return Err(format!("there is no part {name:?}; the parts are {known}"));
+                return Err(format!("there is no part {name:?}; the parts are {known}").into());
             }
         }
         if self.parts.is_empty() {
-            return Err(String::from("no parts to grade: set `parts`, for example to [\"2A\"]"));
+            return Err(
+                String::from("no parts to grade: set `parts`, for example to [\"2A\"]").into()
+            );
         }
         let graded = self.graded_parts(course);
         self.part = self.scorings_by_our_names(&graded, course)?;
         let tested: Vec<&Part> = graded.iter().copied().filter(|part| !part.is_hunt()).collect();
         for (name, _) in self.part.iter().filter(|(_, score)| score.scenarios.is_some()) {
             if tested.iter().any(|part| part.name == *name) {
-                return Err(format!("[part.{name}] has `scenarios`, but only a hunt plays any"));
+                return Err(
+                    format!("[part.{name}] has `scenarios`, but only a hunt plays any").into()
+                );
             }
         }
         if self.runs == 0 && self.seeds.is_none() && !tested.is_empty() {
-            return Err(String::from("no tests to run: set `runs`, `seeds` or both"));
+            return Err("no tests to run: set `runs`, `seeds` or both".into());
         }
         if self.processes && self.runs == 0 {
             let why = "simulated servers share a process";
-            return Err(format!("`processes = true` needs `runs` too, because {why}"));
+            return Err(format!("`processes = true` needs `runs` too, because {why}").into());
         }
         if self.records && (self.runs == 0 || self.processes) {
             let why = "only runs on real threads in one process are recorded";
             return Err(format!(
                 "`records = true` needs `runs`, and no `processes`, because {why}"
-            ));
+            )
+            .into());
         }
         let needs_one =
             tested.iter().find_map(|part| Some((&part.name, part.in_one_process.as_ref()?)));
         if let Some((name, why)) = needs_one.filter(|_| self.processes) {
-            return Err(format!("processes = true is not possible for {name}: {why}"));
+            return Err(format!("processes = true is not possible for {name}: {why}").into());
         }
         if let Some(seeds) = &self.seeds {
             seeds.parse::<Seeds>().map_err(|why| format!("seeds: {why}"))?;
@@ -184,7 +188,7 @@ impl GradingRules {
             if !is_sound || score.points.is_some_and(|points| points < 0.0 || !points.is_finite()) {
                 let what =
                     "`above` must be from 0 to 1, `power` more than 0, and `points` not negative";
-                return Err(format!("{what}: {score:?}"));
+                return Err(format!("{what}: {score:?}").into());
             }
         }
         Ok(self)
@@ -195,7 +199,7 @@ impl GradingRules {
         &self,
         graded: &[&Part],
         course: &Course,
-    ) -> Result<BTreeMap<String, Scoring>, String> {
+    ) -> Result<BTreeMap<String, Scoring>> {
         let names: Vec<&str> = graded.iter().map(|part| part.name.as_str()).collect();
         let mut written: BTreeMap<String, &String> = BTreeMap::new();
         for name in self.part.keys() {
@@ -203,20 +207,22 @@ impl GradingRules {
                 [part] if names.contains(&part.name.as_str()) => part,
                 [first, _, ..] => {
                     let advice = format!("name one, as in [part.{}], or use [score]", first.name);
-                    return Err(format!("[part.{name}] names several parts: {advice}"));
+                    return Err(format!("[part.{name}] names several parts: {advice}").into());
                 }
                 _ => {
                     let names = names.join(" ");
                     return Err(format!(
                         "[part.{name}] has no effect: the graded parts are {names}"
-                    ));
+                    )
+                    .into());
                 }
             };
             if let Some(other) = written.insert(part.name.clone(), name) {
                 let part = &part.name;
                 return Err(format!(
                     "[part.{other}] and [part.{name}] are both {part}: remove one"
-                ));
+                )
+                .into());
             }
         }
         Ok(written.into_iter().map(|(ours, name)| (ours, self.part[name])).collect())

@@ -4,8 +4,8 @@
 use crate::grade::names::letters;
 use crate::grade::print_notice;
 use crate::grade::uploads::name_encoding::guess_encoding;
+use course::{Result, about};
 use encoding_rs::UTF_8;
-use handout::files::about;
 use std::fs;
 use std::path::Path;
 
@@ -27,7 +27,7 @@ pub(super) struct Table {
 
 impl Table {
     /// Prints a notice if the encoding is a guess.
-    pub(super) fn read(file: &Path) -> Result<Table, String> {
+    pub(super) fn read(file: &Path) -> Result<Table> {
         let bytes = fs::read(file).map_err(about(file))?;
         let table = Table::parse(&bytes).map_err(about(file))?;
         let encoding = guess_encoding(&bytes).decode(&bytes).1;
@@ -45,13 +45,13 @@ impl Table {
         Ok(table)
     }
 
-    pub(super) fn parse(bytes: &[u8]) -> Result<Table, String> {
+    pub(super) fn parse(bytes: &[u8]) -> Result<Table> {
         if WORKBOOKS.iter().any(|start| bytes.starts_with(start)) {
-            return Err(String::from("this is a workbook: save it as CSV"));
+            return Err("this is a workbook: save it as CSV".into());
         }
         let (text, _, is_damaged) = guess_encoding(bytes).decode(bytes);
         if is_damaged || text.contains('\0') {
-            return Err(String::from("its encoding is unknown: save it as \"CSV UTF-8\""));
+            return Err(String::from("its encoding is unknown: save it as \"CSV UTF-8\"").into());
         }
         let text = text.trim_start_matches(BYTE_ORDER_MARK);
         let separator = separator_of(text);
@@ -81,13 +81,13 @@ impl Table {
         self
     }
 
-    pub(crate) fn to_csv(&self) -> Result<String, String> {
+    pub(crate) fn to_csv(&self) -> Result<String> {
         let mut writer = csv::WriterBuilder::new().delimiter(self.separator).from_writer(vec![]);
         for row in [&self.headings].into_iter().chain(&self.rows) {
             writer.write_record(row).map_err(|error| error.to_string())?;
         }
         let bytes = writer.into_inner().map_err(|error| error.to_string())?;
-        String::from_utf8(bytes).map_err(|error| error.to_string())
+        Ok(String::from_utf8(bytes).map_err(|error| error.to_string())?)
     }
 }
 
@@ -99,10 +99,12 @@ fn separator_of(text: &str) -> u8 {
     SEPARATORS.into_iter().max_by_key(count).expect("there are separators")
 }
 
-fn fitted(mut row: Vec<String>, width: usize) -> Result<Vec<String>, String> {
+fn fitted(mut row: Vec<String>, width: usize) -> Result<Vec<String>> {
     if !is_blank(row.get(width..).unwrap_or_default()) {
         let advice = "put a cell that contains the separator in quotes";
-        return Err(format!("the row {row:?} has more cells than the {width} headings: {advice}"));
+        return Err(
+            format!("the row {row:?} has more cells than the {width} headings: {advice}").into()
+        );
     }
     row.resize(width, String::new());
     Ok(row)
@@ -152,7 +154,7 @@ mod tests {
             assert_eq!(table.headings, ["id", "name"]);
             assert_eq!(table.rows, [["007", "张三, 李"]]);
         }
-        assert!(Table::parse(&little(text)).unwrap_err().contains("CSV UTF-8"));
+        assert!(Table::parse(&little(text)).unwrap_err().message.contains("CSV UTF-8"));
     }
 
     #[test]
@@ -174,8 +176,8 @@ mod tests {
 
     #[test]
     fn a_workbook_and_a_row_with_too_many_cells_are_refused() {
-        assert!(Table::parse(b"PK\x03\x04").unwrap_err().contains("save it as CSV"));
-        assert!(Table::parse(b"name,id\nLi, Al,7").unwrap_err().contains("more cells"));
+        assert!(Table::parse(b"PK\x03\x04").unwrap_err().message.contains("save it as CSV"));
+        assert!(Table::parse(b"name,id\nLi, Al,7").unwrap_err().message.contains("more cells"));
     }
 
     proptest! {

@@ -2,10 +2,9 @@
 
 use super::{NEVER_STOPPED, WorkTree, cargo};
 use course::{
-    CargoArtifact, CrateCount, OPTIMIZED_BUILD, Part, Supervisor, cargo_messages, limit_resources,
-    report_during, student_crates,
+    CargoArtifact, CrateCount, OPTIMIZED_BUILD, Part, Result, Supervisor, about, cargo_messages,
+    limit_resources, report_during, student_crates,
 };
-use handout::files::about;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fs;
@@ -73,7 +72,7 @@ impl WorkTree {
         parts: &[&Part],
         profile: Profile,
         limits: &CompileLimits,
-    ) -> Result<Result<(), BuildFailure>, String> {
+    ) -> Result<Result<(), BuildFailure>> {
         let mut arguments = Vec::from(["test", "--no-run"].map(String::from));
         arguments.extend(profile.cargo_options());
         arguments.extend([String::from("--package"), parts[0].package.clone()]);
@@ -89,7 +88,7 @@ impl WorkTree {
     pub(crate) fn compile_runner(
         &self,
         limits: &CompileLimits,
-    ) -> Result<Result<(), BuildFailure>, String> {
+    ) -> Result<Result<(), BuildFailure>> {
         self.compile(&["build", "--package", "lab"].map(String::from), limits)
     }
 
@@ -110,7 +109,7 @@ impl WorkTree {
         &self,
         arguments: &[String],
         limits: &CompileLimits,
-    ) -> Result<Result<(), BuildFailure>, String> {
+    ) -> Result<Result<(), BuildFailure>> {
         let CompileLimits { time, cpu_time, memory_mib } = *limits;
         let messages = self.build.join(MESSAGES_FILE);
         // The errors of an earlier build must not count.
@@ -143,7 +142,7 @@ impl WorkTree {
     /// Returns the files that the compiler read for a student's crate in the last call of
     /// [`compile_tests`](WorkTree::compile_tests). Grading refuses `include_str!` and `#[path]` by
     /// this list, so it is an error if the list is missing or lacks the crate's root.
-    pub(crate) fn files_compiled_for(&self, name: &str) -> Result<BTreeSet<PathBuf>, String> {
+    pub(crate) fn files_compiled_for(&self, name: &str) -> Result<BTreeSet<PathBuf>> {
         let messages = self.build.join(MESSAGES_FILE);
         let built = CargoArtifact::all_in(&fs::read(&messages).map_err(about(&messages))?);
         let mut read = BTreeSet::new();
@@ -154,7 +153,7 @@ impl WorkTree {
             read.extend(files_in_dependency_list(&String::from_utf8_lossy(&list)));
         }
         if !read.contains(&Path::new(name).join("src/lib.rs")) {
-            return Err(format!("the compiler has not listed the files of {name}"));
+            return Err(format!("the compiler has not listed the files of {name}").into());
         }
         Ok(read)
     }

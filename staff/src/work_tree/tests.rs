@@ -3,6 +3,7 @@
 
 use super::*;
 use crate::sample::Folder;
+use course::Error;
 use serde_json::json;
 use std::time::SystemTime;
 
@@ -70,10 +71,10 @@ fn what_is_set_for_this_run_does_not_reach_the_trees() {
 
 #[test]
 fn a_problem_is_problem_with_where_it_was_met_and_keeps_its_kind() {
-    let found = Problem::Found("two leaders".to_owned());
-    assert_eq!(found.at("2A"), Problem::Found("2A: two leaders".to_owned()));
-    let not_checked = Problem::NotChecked("no space left".to_owned());
-    assert_eq!(not_checked.at("2A"), Problem::NotChecked("2A: no space left".to_owned()));
+    let found = Error::found("two leaders");
+    assert_eq!(found.at("2A"), Error::found("2A: two leaders"));
+    let not_checked = Error::kit_fault("no space left");
+    assert_eq!(not_checked.at("2A"), Error::kit_fault("2A: no space left"));
 }
 
 #[test]

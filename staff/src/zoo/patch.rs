@@ -28,8 +28,8 @@ mod fields;
 pub use fields::Fields;
 
 use super::firing;
-use course::{CauseId, Course, Part, edition, student_crates};
-use handout::files::{about, files_below, root};
+use course::{CauseId, Course, Part, Result, about, edition, student_crates};
+use handout::files::{files_below, root};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::ops::RangeInclusive;
@@ -109,7 +109,7 @@ const LEVELS: RangeInclusive<u32> = 1..=3;
 pub struct Zoo(Vec<Patch>);
 
 impl Zoo {
-    pub fn read(course: &Course) -> Result<Zoo, String> {
+    pub fn read(course: &Course) -> Result<Zoo> {
         let mut patches = Vec::new();
         for kind in [Kind::Correct, Kind::Bug, Kind::Cheat] {
             let folder = root().join(kind.folder());
@@ -126,11 +126,11 @@ impl Zoo {
     }
 
     /// Replaces the bugs with the patches in a folder.
-    pub fn with_bugs_from(mut self, folder: &Path, course: &Course) -> Result<Zoo, String> {
+    pub fn with_bugs_from(mut self, folder: &Path, course: &Course) -> Result<Zoo> {
         let folder = folder.canonicalize().map_err(about(folder))?;
         let bugs = Patch::read_all(Kind::Bug, &NEEDED_OUTSIDE, &folder, course)?;
         if bugs.is_empty() {
-            return Err(format!("{} contains no file that ends in .patch", folder.display()));
+            return Err(format!("{} contains no file that ends in .patch", folder.display()).into());
         }
         bugs.iter().try_for_each(|bug| self.check_bases(bug))?;
         self.0.retain(|patch| patch.kind != Kind::Bug);
@@ -138,20 +138,22 @@ impl Zoo {
         Ok(self)
     }
 
-    fn check_unique_numbers(&self) -> Result<(), String> {
+    fn check_unique_numbers(&self) -> Result<()> {
         let mut bugs: BTreeMap<u32, &Patch> = BTreeMap::new();
         for bug in self.of(Kind::Bug) {
             if let Some(other) = bugs.insert(bug.number, bug) {
                 let [one, two] = [other, bug].map(|bug| bug.file.display());
                 let free = (1..).find(|number| self.of(Kind::Bug).all(|it| it.number != *number));
                 let (number, free) = (bug.number, free.expect("a number is always free"));
-                return Err(format!("{one} and {two} both have number {number}; {free} is free"));
+                return Err(
+                    format!("{one} and {two} both have number {number}; {free} is free").into()
+                );
             }
         }
         Ok(())
     }
 
-    fn check_bases(&self, patch: &Patch) -> Result<(), String> {
+    fn check_bases(&self, patch: &Patch) -> Result<()> {
         let known = |base: &&String| {
             let base = self.find(Kind::Correct, base);
             base.is_some_and(|base| *base != *patch && self.reaches_the_reference(base))
@@ -161,7 +163,8 @@ impl Zoo {
             Some(base) => Err(format!(
                 "{}: the base {base:?} is neither {REFERENCE} nor a correct variation of it",
                 patch.file.display()
-            )),
+            )
+            .into()),
         }
     }
 
@@ -205,12 +208,7 @@ impl Patch {
 
     /// Reads all patches in a folder, in the order of their names. Of the main zoo, another edition
     /// gets those for its parts and crates.
-    fn read_all(
-        kind: Kind,
-        needed: &[&str],
-        folder: &Path,
-        course: &Course,
-    ) -> Result<Vec<Patch>, String> {
+    fn read_all(kind: Kind, needed: &[&str], folder: &Path, course: &Course) -> Result<Vec<Patch>> {
         let is_other = |path: &Path| path.extension().is_none_or(|extension| extension != "patch");
         let mut files = files_below(folder, Path::is_dir, is_other)?;
         files.sort();
@@ -245,9 +243,9 @@ impl Patch {
         text: &str,
         fields: &Fields,
         course: &Course,
-    ) -> Result<Patch, String> {
+    ) -> Result<Patch> {
         if let Some(missing) = needed.iter().find(|field| fields.value(field).is_empty()) {
-            return Err(format!("the header has no field {missing:?}"));
+            return Err(format!("the header has no field {missing:?}").into());
         }
         let name = fields.value("Part");
         let part = course
@@ -256,12 +254,15 @@ impl Patch {
             .find(|it| it.name == name || kind == Kind::Correct && it.lab() == name);
         if !name.is_empty() && part.is_none() {
             let parts: Vec<&str> = course.parts.iter().map(|it| it.name.as_str()).collect();
-            return Err(format!("there is no part {name:?}; the parts are {}", parts.join(", ")));
+            return Err(
+                format!("there is no part {name:?}; the parts are {}", parts.join(", ")).into()
+            );
         }
         if kind == Kind::Bug && !firing::is_marked(text) {
             return Err("the patch does not mark where its bug takes effect: add \
                         `crate::planted::fired(CONDITION);` at that point"
-                .to_owned());
+                .to_owned()
+                .into());
         }
         let rules: Vec<&str> = list(fields.value("Rule"), ";").collect();
         rules.iter().try_for_each(|rule| check_cause_id(rule))?;
@@ -292,7 +293,7 @@ impl Patch {
 }
 
 /// Checks that a cause has this id. The error names the most similar one.
-fn check_cause_id(id: &str) -> Result<(), String> {
+fn check_cause_id(id: &str) -> Result<()> {
     let known = CauseId::ALL.iter().map(|cause| cause.as_str());
     if known.clone().any(|known| known == id) {
         return Ok(());
@@ -300,7 +301,8 @@ fn check_cause_id(id: &str) -> Result<(), String> {
     let nearest = known.min_by_key(|known| strsim::levenshtein(id, known)).unwrap_or_default();
     Err(format!(
         "no cause has the id {id:?}; did you mean {nearest}? kit/course/src/ids.rs lists all"
-    ))
+    )
+    .into())
 }
 
 fn changed_crates(diff: &str) -> BTreeSet<String> {

@@ -3,7 +3,7 @@
 use super::firing;
 use super::patch::{Kind, Patch};
 use crate::work_tree::WorkTree;
-use course::{Course, student_crates};
+use course::{Course, Result, student_crates};
 use handout::build;
 use handout::files::root;
 use handout::through::Through;
@@ -24,7 +24,7 @@ pub struct Planter {
 
 impl Planter {
     /// Reads the reference. The trees are made in a target directory.
-    pub fn new(course: &Course, target: &Path) -> Result<Planter, String> {
+    pub fn new(course: &Course, target: &Path) -> Result<Planter> {
         let mut reference = tree::tree(&root(), &Through::nothing(course).everything())?;
         reference.retain(|path, _| !is_marked_source(path));
         let mut sources = tree::files(&root())?;
@@ -34,7 +34,7 @@ impl Planter {
     }
 
     /// Returns the sources of the students' crates with these patches, applied one after the other.
-    pub fn sources(&self, patches: &[&Patch]) -> Result<Tree, String> {
+    pub fn sources(&self, patches: &[&Patch]) -> Result<Tree> {
         self.patched.replace(&self.sources)?;
         patches.iter().try_for_each(|patch| self.apply(patch))?;
         let mut sources = self.patched.read()?;
@@ -42,7 +42,7 @@ impl Planter {
         Ok(sources)
     }
 
-    fn apply(&self, patch: &Patch) -> Result<(), String> {
+    fn apply(&self, patch: &Patch) -> Result<()> {
         if let Some(folder) = patch.solution() {
             let crates = tree::read_crates(&folder)?;
             return self.patched.replace(&tree::with_crates(&self.patched.read()?, &crates));
@@ -56,10 +56,10 @@ impl Planter {
             return Ok(());
         }
         let said = String::from_utf8_lossy(&output.stderr);
-        Err(format!("{} does not apply:\n{}", patch.file.display(), said.trim_end()))
+        Err(format!("{} does not apply:\n{}", patch.file.display(), said.trim_end()).into())
     }
 
-    pub fn tree(&self, patches: &[&Patch]) -> Result<Tree, String> {
+    pub fn tree(&self, patches: &[&Patch]) -> Result<Tree> {
         let mut tree = self.with_patches(patches)?;
         if patches.last().is_some_and(|patch| patch.kind == Kind::Bug) {
             switch_assertions_off(&mut tree);
@@ -71,13 +71,13 @@ impl Planter {
     }
 
     /// Returns a tree in which the solution's own assertions run, as in a guided workspace.
-    pub fn tree_with_assertions(&self, patches: &[&Patch]) -> Result<Tree, String> {
+    pub fn tree_with_assertions(&self, patches: &[&Patch]) -> Result<Tree> {
         let mut tree = self.with_patches(patches)?;
         shorten_builds(&mut tree);
         Ok(tree)
     }
 
-    fn with_patches(&self, patches: &[&Patch]) -> Result<Tree, String> {
+    fn with_patches(&self, patches: &[&Patch]) -> Result<Tree> {
         let mut tree = self.reference.clone();
         let mut sources = self.sources(patches)?;
         firing::add_counter(&mut sources);
@@ -85,14 +85,14 @@ impl Planter {
         Ok(tree)
     }
 
-    pub fn make(&self, tree: &Tree) -> Result<WorkTree, String> {
+    pub fn make(&self, tree: &Tree) -> Result<WorkTree> {
         let work_tree = WorkTree::in_folder(&self.target.join("course"))?;
         work_tree.make(tree)?;
         Ok(work_tree)
     }
 
     /// Makes a tree whose sources keep the line numbers that they have in `tree`.
-    pub fn make_unformatted(&self, tree: &Tree) -> Result<WorkTree, String> {
+    pub fn make_unformatted(&self, tree: &Tree) -> Result<WorkTree> {
         let work_tree = WorkTree::in_folder(&self.target.join("course"))?;
         work_tree.replace(tree)?;
         Ok(work_tree)

@@ -9,9 +9,8 @@ use crate::archives::{pack, unpack};
 use crate::check::programs::{empty_folder, expect};
 use crate::check::{CheckRun, trees};
 use crate::places;
-use crate::problem::Problem;
 use checks::tree::read_text;
-use course::{Make, RELEASE, root};
+use course::{Error, Make, RELEASE, Result, root};
 use handout::tree::{Tree, in_student_crate};
 use staff::work_tree::{WorkTree, target_directory};
 use std::path::Path;
@@ -40,7 +39,7 @@ const COMMANDS: [(&str, &str); 14] = [
     ("next", "next  "),
 ];
 
-pub fn follow_manual(check: &CheckRun) -> Result<(), Problem> {
+pub fn follow_manual(check: &CheckRun) -> Result<()> {
     let work_tree = places::for_handout()?;
     for name in ["guided.tar.gz", "bare.tar.gz"] {
         let mut files = upgraded(&root().join(FOLDER).join(name)).map_err(|it| it.at(name))?;
@@ -58,12 +57,12 @@ pub fn follow_manual(check: &CheckRun) -> Result<(), Problem> {
 }
 
 /// Returns the files of a workspace after `make upgrade`.
-fn upgraded(archive: &Path) -> Result<Tree, Problem> {
+fn upgraded(archive: &Path) -> Result<Tree> {
     let workspace = empty_folder("tmp/last-release")?;
     unpack(archive, &workspace)?;
     let version = format!("version = {:?}", env!("CARGO_PKG_VERSION"));
     if read_text(&workspace.join("Cargo.toml"))?.contains(&version) {
-        return Err(Problem::Found(format!("this tree still has the last release's {version}")));
+        return Err(Error::found(format!("this tree still has the last release's {version}")));
     }
     let mut make = Command::new("make");
     Make::clear(make.current_dir(root()).arg("upgrade"));
@@ -72,7 +71,7 @@ fn upgraded(archive: &Path) -> Result<Tree, Problem> {
     trees::files_of(&workspace)
 }
 
-fn run_commands(work_tree: &WorkTree) -> Result<(), Problem> {
+fn run_commands(work_tree: &WorkTree) -> Result<()> {
     for (arguments, words) in COMMANDS {
         let mut make = work_tree.command("make");
         expect(make.args(arguments.split(' ')).env("LC_ALL", "C"), true, words)?;
@@ -83,7 +82,7 @@ fn run_commands(work_tree: &WorkTree) -> Result<(), Problem> {
 
 /// Follows the changelog's step for a solution without facts: the functions that its failed test
 /// prints make it pass.
-fn paste_facts(work_tree: &WorkTree, mut files: Tree) -> Result<(), Problem> {
+fn paste_facts(work_tree: &WorkTree, mut files: Tree) -> Result<()> {
     let mut source = String::from_utf8_lossy(&files[Path::new(MESSAGES)]).into_owned();
     while let Some(start) = source.find("    fn fact(") {
         let length = source[start..].find("\n}").expect("an `impl Rpc` ends");
@@ -104,7 +103,7 @@ fn paste_facts(work_tree: &WorkTree, mut files: Tree) -> Result<(), Problem> {
 }
 
 /// Writes the archive that takes the place of today's when this version is released.
-fn keep_for_next_release(files: &Tree, name: &str) -> Result<(), String> {
+fn keep_for_next_release(files: &Tree, name: &str) -> Result<()> {
     let is_kept = |path: &Path| {
         let is_at_top = path.iter().count() == 1 && !path.ends_with(course::Solutions::FILE);
         let is_table = path.parent() == Some(Path::new("tests"));

@@ -5,9 +5,8 @@ use super::unpack_stored;
 use crate::check::programs::{expect, run};
 use crate::check::{CheckRun, trees};
 use crate::places;
-use crate::problem::Problem;
 use checks::tree::{files_below, read_text};
-use course::root;
+use course::{Result, root};
 use handout::tree::{Tree, read_crates, with_crates};
 use staff::work_tree::{WorkTree, remove};
 use std::path::Path;
@@ -76,7 +75,7 @@ const STORED: [StoredRuns; 6] = [
 pub const WITH_CLIENTS: [(&str, &str); 2] =
     [("2023", "one_partition_3a.bin"), ("2026", "one_client_unreliable_2b.bin")];
 
-pub fn replay_stored_runs(check: &CheckRun) -> Result<(), Problem> {
+pub fn replay_stored_runs(check: &CheckRun) -> Result<()> {
     let work_tree = places::for_clone()?;
     let kit = trees::files_of(root())?;
     play_texts(check, &work_tree, &kit)?;
@@ -84,7 +83,7 @@ pub fn replay_stored_runs(check: &CheckRun) -> Result<(), Problem> {
 }
 
 /// Plays scenarios that were written by hand. The reference must pass them.
-fn play_texts(check: &CheckRun, work_tree: &WorkTree, kit: &Tree) -> Result<(), Problem> {
+fn play_texts(check: &CheckRun, work_tree: &WorkTree, kit: &Tree) -> Result<()> {
     let texts = unpack_stored("texts", "stored-runs")?;
     let latest = unpack_stored("46cd361", "stored-runs")?;
     let mut paths = vec![latest.join("scenarios/gaps.txt")];
@@ -106,7 +105,7 @@ fn play_texts(check: &CheckRun, work_tree: &WorkTree, kit: &Tree) -> Result<(), 
 }
 
 /// Moves all code of the kit to another line and another column first.
-pub fn replay_on_moved_sources(check: &CheckRun) -> Result<(), Problem> {
+pub fn replay_on_moved_sources(check: &CheckRun) -> Result<()> {
     let mut files = trees::files_of(root())?;
     for (path, bytes) in &mut files {
         let is_kit = ["kit", "labgob", "labrpc", "tests"].iter().any(|it| path.starts_with(it));
@@ -124,7 +123,7 @@ pub fn replay_on_moved_sources(check: &CheckRun) -> Result<(), Problem> {
     replay_failures(check, &work_tree, &files)
 }
 
-fn replay_failures(check: &CheckRun, work_tree: &WorkTree, kit: &Tree) -> Result<(), Problem> {
+fn replay_failures(check: &CheckRun, work_tree: &WorkTree, kit: &Tree) -> Result<()> {
     let solutions = unpack_stored("solutions", "stored-runs")?;
     for StoredRuns { commit, scenarios, bugs, records } in STORED {
         let stored = unpack_stored(commit, "stored-runs")?;
@@ -155,7 +154,7 @@ fn replay_failures(check: &CheckRun, work_tree: &WorkTree, kit: &Tree) -> Result
     Ok(())
 }
 
-fn replay(work_tree: &WorkTree, edition: &str, record: &Path, passes: bool) -> Result<(), Problem> {
+fn replay(work_tree: &WorkTree, edition: &str, record: &Path, passes: bool) -> Result<()> {
     let mut make = work_tree.command("make");
     make.args(["replay", "OPTIMIZED=0"]).arg(format!("RECORD={}", record.display()));
     expect(make.env("EDITION", edition), passes, "followed to its end").map(drop)

@@ -6,8 +6,8 @@ use crate::check::grading::require_text;
 use crate::check::programs::{expect, run};
 use crate::check::{CheckRun, seed_hashes};
 use crate::places;
-use crate::problem::Problem;
-use checks::tree::{about, read_text, write_file};
+use checks::tree::{read_text, write_file};
+use course::{Result, about};
 use staff::results::Results;
 use staff::work_tree::{remove, target_directory};
 use std::fs;
@@ -15,7 +15,7 @@ use std::path::Path;
 
 const ARCHIVE: &str = "b2e19dd-2026";
 
-pub fn compare_with_release(check: &CheckRun) -> Result<(), Problem> {
+pub fn compare_with_release(check: &CheckRun) -> Result<()> {
     let stored = unpack_stored(ARCHIVE, "editions")?;
     let path = |setting: &str, name: &str| format!("{setting}={}", stored.join(name).display());
     let passes = |words: &[&str], output: &str| expect(&mut make(words), true, output);
@@ -57,7 +57,7 @@ pub fn compare_with_release(check: &CheckRun) -> Result<(), Problem> {
 }
 
 /// Replays records in which the histories of both editions take their locks.
-fn replay_clients() -> Result<(), Problem> {
+fn replay_clients() -> Result<()> {
     let stored = unpack_stored("b2e19dd-clients", "editions")?;
     for (edition, file) in WITH_CLIENTS {
         let record = format!("RECORD={}", stored.join(file).display());
@@ -68,7 +68,7 @@ fn replay_clients() -> Result<(), Problem> {
 }
 
 /// Plays the stored scenarios from the folder to which `make keep` wrote them in 2026.5.
-fn play_scenarios(stored: &Path) -> Result<(), Problem> {
+fn play_scenarios(stored: &Path) -> Result<()> {
     let later = unpack_stored("e1ff83c", "editions")?;
     let latest = unpack_stored("eb60174", "editions")?;
     let kept = format!("editions/{EDITION}/scenarios/stored-by-a-release.txt");
@@ -90,7 +90,7 @@ fn play_scenarios(stored: &Path) -> Result<(), Problem> {
 }
 
 /// Checks that the handout in the work tree has each test under its earlier name.
-pub fn compare_cargo_tests() -> Result<(), Problem> {
+pub fn compare_cargo_tests() -> Result<()> {
     let stored = unpack_stored(ARCHIVE, "edition-handout")?;
     let work_tree = places::for_handout()?;
     let (_, listed) = work_tree.cargo(&["test", "--", "--list"])?;

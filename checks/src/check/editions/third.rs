@@ -4,10 +4,9 @@
 use crate::check::CheckRun;
 use crate::check::programs::{empty_folder, expect, staff_program};
 use crate::places;
-use crate::problem::Problem;
 use checks::links::dead_links;
-use checks::tree::{about, files_below, read_text, write_file};
-use course::{Make, root};
+use checks::tree::{files_below, read_text, write_file};
+use course::{Error, Make, Result, about, root};
 use handout::tree;
 use staff::work_tree::remove;
 use std::os::unix::fs::symlink;
@@ -17,7 +16,7 @@ use std::process::Command;
 const PAGE: &str = "docs/editions.md";
 const NAME: &str = "raft-only";
 
-pub fn check_third_edition(_: &CheckRun) -> Result<(), Problem> {
+pub fn check_third_edition(_: &CheckRun) -> Result<()> {
     let folder = empty_folder("tmp/third-edition")?;
     let sources = folder.join("sources");
     let handout = folder.join("handout");
@@ -26,7 +25,7 @@ pub fn check_third_edition(_: &CheckRun) -> Result<(), Problem> {
     Make::clear(staff.args(["handout", "--through=1B"]).arg(&handout));
     staff.env("CARGO_MANIFEST_DIR", &sources).env("EDITION", NAME);
     expect(&mut staff, true, "filled in through 1B")?;
-    Problem::of(&dead_links(&handout))?;
+    Error::of(&dead_links(&handout))?;
 
     let work_tree = places::for_handout()?;
     work_tree.replace(&tree::read(&handout, files_below(&handout, Path::is_dir, |_| false)?)?)?;
@@ -45,7 +44,7 @@ pub fn check_third_edition(_: &CheckRun) -> Result<(), Problem> {
 }
 
 /// Makes a tree of links to this one, with one more file.
-fn make_tree_with_table(tree: &Path) -> Result<(), String> {
+fn make_tree_with_table(tree: &Path) -> Result<()> {
     let page = read_text(&root().join(PAGE))?;
     let table = page.split("```").find_map(|block| block.strip_prefix("toml\n"));
     let table = table.ok_or_else(|| format!("{PAGE} has no example of a table"))?;

@@ -23,7 +23,7 @@
 //! ```
 
 use checks::tree::{read_text, root};
-use course::{DEFAULT_EDITION, Edition, Part, PartKey};
+use course::{DEFAULT_EDITION, Edition, Part, PartKey, Result};
 use handout::solutions::Sources;
 use serde::Deserialize;
 use std::iter;
@@ -66,7 +66,7 @@ struct Edit {
 
 impl Lesson {
     /// Fails unless the pages in both languages name exactly the commands of the file.
-    pub fn of(edition: &Edition, part: &Part) -> Result<Lesson, String> {
+    pub fn of(edition: &Edition, part: &Part) -> Result<Lesson> {
         let owner = if edition.shares(part) { DEFAULT_EDITION } else { edition.name() };
         let file = format!("checks/experiments/{owner}-{}.toml", edition.name_in_files(part));
         let mut lesson = Lesson::read(&file, edition, part)?;
@@ -77,7 +77,9 @@ impl Lesson {
         read("docs/zh")?;
         let code = rust_in(&read("docs")?, "example").concat();
         if code.is_empty() || !lesson.example.contains(EXAMPLE) {
-            return Err(format!("the page needs an example in Rust, and {file} its {EXAMPLE}"));
+            return Err(
+                format!("the page needs an example in Rust, and {file} its {EXAMPLE}").into()
+            );
         }
         lesson.example = lesson.example.replace(EXAMPLE, &code);
         if part.key == PartKey::REPLICATION {
@@ -87,7 +89,7 @@ impl Lesson {
     }
 
     /// Also fails unless the page's Rust is the code that the edits insert.
-    fn on_threads(edition: &Edition, part: &Part) -> Result<Lesson, String> {
+    fn on_threads(edition: &Edition, part: &Part) -> Result<Lesson> {
         let lesson = Lesson::read(THREADS_FILE, edition, part)?;
         let edits = lesson.commands().flat_map(|experiment| &experiment.edits);
         let inserted = Vec::from_iter(edits.map(|edit| on_one_line(&edit.new)));
@@ -95,14 +97,16 @@ impl Lesson {
             let page = lesson.read_page(edition, &Path::new(folder).join(THREADS_PAGE))?;
             for code in rust_in(&page, "experiments") {
                 if !inserted.iter().any(|new| new.contains(&on_one_line(&code))) {
-                    return Err(format!("{THREADS_FILE} lacks this code of its page:\n{code}"));
+                    return Err(
+                        format!("{THREADS_FILE} lacks this code of its page:\n{code}").into()
+                    );
                 }
             }
         }
         Ok(lesson)
     }
 
-    fn read(file: &str, edition: &Edition, part: &Part) -> Result<Lesson, String> {
+    fn read(file: &str, edition: &Edition, part: &Part) -> Result<Lesson> {
         let text = read_text(&root().join(file))?;
         let mut lesson: Lesson =
             toml::from_str(&text).map_err(|error| format!("{file}: {error}"))?;
@@ -112,11 +116,11 @@ impl Lesson {
         Ok(lesson)
     }
 
-    fn read_page(&self, edition: &Edition, path: &Path) -> Result<String, String> {
+    fn read_page(&self, edition: &Edition, path: &Path) -> Result<String> {
         let commands = Vec::from_iter(self.commands().map(|one| one.command.as_str()));
         let page = edition.read_page(path)?;
         if commands_on(&page) != commands {
-            return Err(format!("{} must name the commands {commands:?}", path.display()));
+            return Err(format!("{} must name the commands {commands:?}", path.display()).into());
         }
         Ok(page)
     }
@@ -139,10 +143,10 @@ impl Experiment {
         &self,
         intact: &Sources,
         solution: &str,
-    ) -> Result<Vec<(&Experiment, Sources)>, String> {
+    ) -> Result<Vec<(&Experiment, Sources)>> {
         let mut sources = self.edit(intact, solution)?;
         if sources == *intact {
-            return Err(format!("`{}` has no edit for {solution}", self.command));
+            return Err(format!("`{}` has no edit for {solution}", self.command).into());
         }
         let mut runs = vec![(self, sources.clone())];
         for next in &self.then {
@@ -152,14 +156,16 @@ impl Experiment {
         Ok(runs)
     }
 
-    fn edit(&self, before: &Sources, solution: &str) -> Result<Sources, String> {
+    fn edit(&self, before: &Sources, solution: &str) -> Result<Sources> {
         let mut sources = before.clone();
         let is_for_solution = |edit: &&Edit| edit.solutions.iter().any(|name| name == solution);
         for Edit { file, old, new, .. } in self.edits.iter().filter(is_for_solution) {
             let text = sources.entry(file.clone()).or_default();
             let count = text.matches(old).count();
             if count != 1 {
-                return Err(format!("{} of {solution} has {old:?} {count} times", file.display()));
+                return Err(
+                    format!("{} of {solution} has {old:?} {count} times", file.display()).into()
+                );
             }
             *text = text.replace(old, new);
         }

@@ -2,9 +2,8 @@
 
 use crate::check::learner_tree::{LearnerTree, parts_of};
 use crate::check::learners::{after_step, is_shared, patched};
-use crate::problem::Problem;
 use checks::tree::{read_text, root};
-use course::{Edition, Part};
+use course::{Edition, Part, Result};
 use handout::editions;
 use handout::solutions::Sources;
 
@@ -35,10 +34,7 @@ impl<'s> Stage<'s> {
 }
 
 /// For 4B, the answers have a second stage, [`FETCHING`].
-pub fn after_each_part<'s>(
-    edition: &'s Edition,
-    solutions: &[&'s str],
-) -> Result<Vec<Stage<'s>>, Problem> {
+pub fn after_each_part<'s>(edition: &'s Edition, solutions: &[&'s str]) -> Result<Vec<Stage<'s>>> {
     // The learners solved the shared parts only in the main edition.
     let needs_main = !edition.is_main() && solutions != [ANSWERS];
     let main =
@@ -69,7 +65,7 @@ pub fn after_each_part<'s>(
     Ok(stages)
 }
 
-fn with_fetching(answers: &Sources) -> Result<Sources, Problem> {
+fn with_fetching(answers: &Sources) -> Result<Sources> {
     let diff = read_text(&root().join(FETCHING_PATCH))?;
     patched(answers, &diff).map_err(|problem| problem.at(FETCHING_PATCH))
 }

@@ -1,5 +1,6 @@
 //! Loads the machine while a command runs. This needs Linux, with `taskset`.
 
+use course::Result;
 use rustix::process::{Pid, Signal, kill_process};
 use std::hint::spin_loop;
 use std::path::Path;
@@ -24,7 +25,7 @@ impl Disturbance {
     pub const ALL: [Disturbance; 2] = [Disturbance::BusyLoops, Disturbance::Pauses];
 
     /// Runs `command` on one core, and disturbs it. `build` is the target directory of its tests.
-    pub fn during<T>(self, build: &Path, command: impl FnOnce() -> T) -> Result<T, String> {
+    pub fn during<T>(self, build: &Path, command: impl FnOnce() -> T) -> Result<T> {
         let cores = allowed_cores()?;
         use_cores(cores.rsplit([',', '-']).next().unwrap_or_default())?;
         let has_ended = AtomicBool::new(false);
@@ -82,20 +83,20 @@ fn tests_in(build: &Path) -> Vec<Pid> {
 }
 
 /// Returns the cores of the calling thread as a list, such as `0-3,6`.
-fn allowed_cores() -> Result<String, String> {
+fn allowed_cores() -> Result<String> {
     let status = fs::read_to_string("/proc/thread-self/status").unwrap_or_default();
     let cores = status.lines().find_map(|line| line.strip_prefix("Cpus_allowed_list:"));
     Ok(cores.ok_or("this check needs Linux")?.trim().to_owned())
 }
 
 /// Confines the calling thread to these cores. Its later threads and children inherit them.
-fn use_cores(cores: &str) -> Result<(), String> {
+fn use_cores(cores: &str) -> Result<()> {
     let thread = fs::read_link("/proc/thread-self").map_err(|error| error.to_string())?;
     let mut taskset = Command::new("taskset");
     taskset.args(["--cpu-list", "--pid", cores]).args(thread.file_name());
     match taskset.stdout(Stdio::null()).status() {
         Ok(status) if status.success() => Ok(()),
-        Ok(status) => Err(format!("taskset has failed: {status}")),
-        Err(error) => Err(format!("cannot start taskset: {error}")),
+        Ok(status) => Err(format!("taskset has failed: {status}").into()),
+        Err(error) => Err(format!("cannot start taskset: {error}").into()),
     }
 }

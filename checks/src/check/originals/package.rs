@@ -4,14 +4,14 @@ use super::rewrite::{remove_items, wrap_tests};
 use super::suites::Suite;
 use crate::check::programs::{cargo, list_tests, output};
 use checks::tree::{read_text, write_file};
-use course::{CargoArtifact, cargo_messages, root};
+use course::{CargoArtifact, Result, cargo_messages, root};
 use serde_json::Value;
 use staff::work_tree::target_directory;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 /// The program of each test, or the compiler's error. Each name starts with that of a suite.
-pub type CompiledTests = BTreeMap<String, Result<PathBuf, String>>;
+pub type CompiledTests = BTreeMap<String, Result<PathBuf>>;
 
 const MANIFEST_TEMPLATE: &str = r#"[workspace]
 [package]
@@ -37,7 +37,7 @@ crossbeam-channel = { package = "plain-crossbeam-channel", path = "{kit}/plain/c
 pub const ORIGINALS: (&str, &str) = ("originals", "parking_lot = '*'\ncrossbeam-channel = '*'\n");
 
 /// Builds the tests with [`STAND_INS`] or [`ORIGINALS`].
-pub fn build(suites: &[Suite], side: (&str, &str)) -> Result<CompiledTests, String> {
+pub fn build(suites: &[Suite], side: (&str, &str)) -> Result<CompiledTests> {
     let folder = target_directory().join("originals").join(side.0);
     write_package(&folder, suites, side)?;
     let mut tests = CompiledTests::new();
@@ -58,12 +58,14 @@ pub fn build(suites: &[Suite], side: (&str, &str)) -> Result<CompiledTests, Stri
         if !remove_uncompilable_items(&folder, &errors, &mut tests)? {
             errors.iter().for_each(|it| eprint!("{}", it["rendered"].as_str().unwrap_or("")));
             eprint!("{}", String::from_utf8_lossy(&output.stderr));
-            return Err(format!("the package in {} does not build (see above)", folder.display()));
+            return Err(
+                format!("the package in {} does not build (see above)", folder.display()).into()
+            );
         }
     }
 }
 
-fn write_package(folder: &Path, suites: &[Suite], side: (&str, &str)) -> Result<(), String> {
+fn write_package(folder: &Path, suites: &[Suite], side: (&str, &str)) -> Result<()> {
     let kit = root().join("kit").display().to_string();
     let mut manifest =
         [MANIFEST_TEMPLATE, side.1].concat().replace("{side}", side.0).replace("{kit}", &kit);
@@ -82,7 +84,7 @@ fn write_package(folder: &Path, suites: &[Suite], side: (&str, &str)) -> Result<
 }
 
 /// Leaves an equal file alone, so that Cargo does not build it again.
-fn write_if_changed(path: &Path, text: &str) -> Result<(), String> {
+fn write_if_changed(path: &Path, text: &str) -> Result<()> {
     if read_text(path).is_ok_and(|old| old == text) { Ok(()) } else { write_file(path, text) }
 }
 
@@ -91,7 +93,7 @@ fn remove_uncompilable_items(
     folder: &Path,
     errors: &[&Value],
     tests: &mut CompiledTests,
-) -> Result<bool, String> {
+) -> Result<bool> {
     let mut places: BTreeMap<&str, Vec<(usize, &str)>> = BTreeMap::new();
     for error in errors {
         let spans = error["spans"].as_array().into_iter().flatten();
@@ -105,7 +107,9 @@ fn remove_uncompilable_items(
         let old = read_text(&folder.join(file))?;
         let (mut text, module) = (old.clone(), file.trim_end_matches(".rs").replace('/', "::"));
         for (test, error) in remove_items(&mut text, &errors)? {
-            tests.entry(format!("{module}::{test}")).or_insert_with(|| Err(error.to_owned()));
+            tests
+                .entry(format!("{module}::{test}"))
+                .or_insert_with(|| Err(error.to_owned().into()));
         }
         has_changed |= text != old;
         write_if_changed(&folder.join(file), &text)?;
@@ -123,7 +127,7 @@ fn error_location(mut span: &Value) -> Option<(&str, usize)> {
 }
 
 /// If Cargo has built a test program, adds its tests, except those that it ignores on this system.
-fn add_listed_tests(artifact: &CargoArtifact, tests: &mut CompiledTests) -> Result<(), String> {
+fn add_listed_tests(artifact: &CargoArtifact, tests: &mut CompiledTests) -> Result<()> {
     let Some(program) = &artifact.test_program else { return Ok(()) };
     for name in &list_tests(program, &[])? - &list_tests(program, &["--ignored"])? {
         tests.insert(format!("{}::{name}", artifact.name), Ok(program.clone()));

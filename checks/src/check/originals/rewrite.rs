@@ -1,11 +1,12 @@
 //! Edits the text of a file of tests. Every line keeps its number, so a panic names the line of the
 //! original file.
 
+use course::Result;
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 use std::ops::Range;
 
 /// Makes each test pass its body to `run` in `support/main.rs`.
-pub fn wrap_tests(text: &str) -> Result<String, String> {
+pub fn wrap_tests(text: &str) -> Result<String> {
     let mut edits = Vec::new();
     collect_wrapping_edits(tokenize(text)?, &mut edits);
     let mut text = text.to_owned();
@@ -49,10 +50,7 @@ fn is_wrapper_open(edits: &[(Range<usize>, String)]) -> bool {
 
 /// Replaces the items that contain these offsets with spaces. Returns the paths of the tests among
 /// them, each with its error.
-pub fn remove_items<E: Copy>(
-    text: &mut String,
-    errors: &[(usize, E)],
-) -> Result<Vec<(String, E)>, String> {
+pub fn remove_items<E: Copy>(text: &mut String, errors: &[(usize, E)]) -> Result<Vec<(String, E)>> {
     let (tokens, mut tests) = (tokenize(text)?, Vec::new());
     for &(at, error) in errors {
         let Some((range, test)) = item_at(&tokens, at) else { continue };
@@ -97,7 +95,7 @@ fn item_at(tokens: &[TokenTree], error: usize) -> Option<(Range<usize>, Option<S
     Some((range(item), name.map(|it| it.to_string())))
 }
 
-fn tokenize(text: &str) -> Result<Vec<TokenTree>, String> {
+fn tokenize(text: &str) -> Result<Vec<TokenTree>> {
     let stream: TokenStream = text.parse().map_err(|error| format!("not Rust: {error}"))?;
     Ok(stream.into_iter().collect())
 }

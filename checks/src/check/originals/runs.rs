@@ -1,6 +1,7 @@
 //! Runs a test in a process of its own, simulated or on real threads.
 
 use crate::check::programs::output;
+use course::Result;
 use std::path::Path;
 use std::process::Command;
 use std::thread;
@@ -12,7 +13,7 @@ const SEEDS_PER_TEST: u32 = 8;
 pub const MAX_COMPARISONS: usize = 15;
 
 /// The error is the command that repeats the failure, followed by the output.
-pub type TestResult = Result<(), String>;
+pub type TestResult = Result<()>;
 
 #[derive(Clone, Copy)]
 pub struct UpstreamTest<'t> {
@@ -29,7 +30,7 @@ impl UpstreamTest<'_> {
     /// seed is the last, and runs again on coroutines, which are much faster.
     pub fn run_simulated(self) -> (TestResult, bool) {
         let outcome = self.run(&format!("seeds {SEEDS_PER_TEST}"));
-        match outcome.as_ref().err().and_then(|output| seed_out_of_steps(output)) {
+        match outcome.as_ref().err().and_then(|output| seed_out_of_steps(&output.message)) {
             Some(seed) => (self.run(&format!("long {seed}")), true),
             None => (outcome, false),
         }
@@ -45,7 +46,7 @@ impl UpstreamTest<'_> {
             return Ok(());
         }
         let (program, errors) = (self.program.display(), String::from_utf8_lossy(&output.stderr));
-        Err(format!("RUN_AS='{mode}' {program} --exact {path}\n{errors}{}", output.status))
+        Err(format!("RUN_AS='{mode}' {program} --exact {path}\n{errors}{}", output.status).into())
     }
 }
 

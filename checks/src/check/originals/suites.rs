@@ -3,7 +3,8 @@
 use crate::check::CheckRun;
 use crate::check::programs::{package_metadata, rustc};
 use checks::tools::answer;
-use checks::tree::{about, read_text};
+use checks::tree::read_text;
+use course::{Result, about};
 use serde_json::Value;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -41,7 +42,7 @@ const STD_REPLACEMENTS: [(&str, &str); 11] = [
     ("super::sleep", "std::thread::sleep"),
 ];
 
-pub fn load_suites(check: &CheckRun) -> Result<Vec<Suite>, String> {
+pub fn load_suites(check: &CheckRun) -> Result<Vec<Suite>> {
     let metadata = package_metadata(course::root(), "--locked")?;
     let mut channel =
         modules_in(&package_directory(&metadata, "crossbeam-channel")?.join("tests"))?;
@@ -67,14 +68,14 @@ pub fn query_rustc(option: &str) -> String {
     answer(rustc().arg(option)).unwrap_or_default()
 }
 
-fn package_directory(packages: &[Value], name: &str) -> Result<PathBuf, String> {
+fn package_directory(packages: &[Value], name: &str) -> Result<PathBuf> {
     let package = packages.iter().find(|it| it["name"] == name);
     let manifest = package.and_then(|it| it["manifest_path"].as_str());
     let missing = || format!("`cargo metadata --locked` does not list {name}");
     Ok(Path::new(manifest.ok_or_else(missing)?).with_file_name(""))
 }
 
-fn parking_lot_modules(folder: &Path) -> Result<Vec<(String, String)>, String> {
+fn parking_lot_modules(folder: &Path) -> Result<Vec<(String, String)>> {
     let mut modules = modules_in(&folder.join("tests"))?;
     for name in PARKING_LOT_MODULES {
         let text = read_text(&folder.join(format!("src/{name}.rs")))?;
@@ -85,7 +86,7 @@ fn parking_lot_modules(folder: &Path) -> Result<Vec<(String, String)>, String> {
     Ok(modules)
 }
 
-fn std_modules(folder: &Path) -> Result<Vec<(String, String)>, String> {
+fn std_modules(folder: &Path) -> Result<Vec<(String, String)>> {
     let mut modules = modules_in(&folder.join("tests/sync"))?;
     modules.retain(|(name, _)| name != "lib" && !UNSTABLE_STD_TESTS.contains(&name.as_str()));
     let others = [
@@ -113,7 +114,7 @@ fn std_modules(folder: &Path) -> Result<Vec<(String, String)>, String> {
     Ok(modules)
 }
 
-fn modules_in(folder: &Path) -> Result<Vec<(String, String)>, String> {
+fn modules_in(folder: &Path) -> Result<Vec<(String, String)>> {
     let mut modules = Vec::new();
     for file in fs::read_dir(folder).map_err(about(folder))?.flatten() {
         if let Some(name) = file.file_name().to_string_lossy().strip_suffix(".rs") {

@@ -6,9 +6,8 @@
 use super::marks::MarkedLine;
 use crate::check::learners::{is_of_step_tests, patched, solution};
 use crate::check::own_threads;
-use crate::problem::Problem;
 use checks::tree::{files_below, read_text, root};
-use course::{Edition, Part};
+use course::{Edition, Error, Part, Result};
 use handout::solutions::Sources;
 use staff::zoo::patch::Fields;
 use std::ops::RangeInclusive;
@@ -39,7 +38,7 @@ struct GuiltyLines {
     numbers: RangeInclusive<usize>,
 }
 
-pub fn all_names() -> Result<Vec<String>, String> {
+pub fn all_names() -> Result<Vec<String>> {
     let files = files_below(&root().join(FOLDER), Path::is_dir, |_| false)?;
     let names = files.iter().filter_map(|file| file.to_str()?.strip_suffix(".patch"));
     let mut names: Vec<String> = names.map(String::from).collect();
@@ -48,20 +47,21 @@ pub fn all_names() -> Result<Vec<String>, String> {
 }
 
 impl Designs {
-    pub fn new(skeleton: &Sources, edition: &Edition) -> Result<Designs, Problem> {
+    pub fn new(skeleton: &Sources, edition: &Edition) -> Result<Designs> {
         Ok(Designs {
             with_one_lock: without_step_tests(solution(skeleton, "second", edition)?),
             with_event_loop: without_step_tests(own_threads::whole_solution(skeleton, edition)?),
         })
     }
 
-    fn named(&self, name: &str) -> Result<&Sources, String> {
+    fn named(&self, name: &str) -> Result<&Sources> {
         match name {
             WITH_ONE_LOCK => Ok(&self.with_one_lock),
             WITH_EVENT_LOOP => Ok(&self.with_event_loop),
             _ => Err(format!(
                 "unknown solution {name:?}; write {WITH_ONE_LOCK:?} or {WITH_EVENT_LOOP:?}"
-            )),
+            )
+            .into()),
         }
     }
 }
@@ -76,11 +76,7 @@ fn without_step_tests(mut sources: Sources) -> Sources {
 
 impl<'e> Bug<'e> {
     /// Returns the bugs whose names begin with `prefix`.
-    pub fn read_all(
-        prefix: &str,
-        designs: &Designs,
-        edition: &'e Edition,
-    ) -> Result<Vec<Bug<'e>>, Problem> {
+    pub fn read_all(prefix: &str, designs: &Designs, edition: &'e Edition) -> Result<Vec<Bug<'e>>> {
         let mut bugs = Vec::new();
         for name in all_names()?.into_iter().filter(|name| name.starts_with(prefix)) {
             let file = format!("{FOLDER}/{name}.patch");
@@ -91,15 +87,10 @@ impl<'e> Bug<'e> {
         Ok(bugs)
     }
 
-    fn read(
-        name: String,
-        text: &str,
-        designs: &Designs,
-        edition: &'e Edition,
-    ) -> Result<Bug<'e>, Problem> {
+    fn read(name: String, text: &str, designs: &Designs, edition: &'e Edition) -> Result<Bug<'e>> {
         let fields = Fields::read_with(text, &FIELDS)?;
         if let Some(missing) = FIELDS.iter().find(|field| fields.value(field).is_empty()) {
-            return Err(Problem::Found(format!("the header has no field {missing:?}")));
+            return Err(Error::found(format!("the header has no field {missing:?}")));
         }
         let part = tested_part(fields.value("Command"), edition)?;
         let sources = patched(designs.named(fields.value("Solution"))?, text)?;
@@ -115,22 +106,24 @@ impl<'e> Bug<'e> {
     }
 }
 
-fn tested_part<'e>(command: &str, edition: &'e Edition) -> Result<&'e Part, String> {
+fn tested_part<'e>(command: &str, edition: &'e Edition) -> Result<&'e Part> {
     let name = command.strip_prefix("make test-");
     let part = edition.course.parts.iter().find(|part| Some(part.name.as_str()) == name);
-    part.ok_or_else(|| format!("unknown command {command:?}; write one like `make test-2A`"))
+    Ok(part.ok_or_else(|| format!("unknown command {command:?}; write one like `make test-2A`"))?)
 }
 
 impl GuiltyLines {
     /// Parses a place, whose lines must exist in `sources`.
-    fn find(place: &str, sources: &Sources) -> Result<GuiltyLines, String> {
+    fn find(place: &str, sources: &Sources) -> Result<GuiltyLines> {
         let guilty = GuiltyLines::parse(place)
             .ok_or_else(|| format!("cannot read the lines {place:?}; write FILE:7 or FILE:7-9"))?;
         let length = sources.get(Path::new(&guilty.file)).map_or(0, |text| text.lines().count());
         let first = *guilty.numbers.start();
         let last = *guilty.numbers.end();
         if first == 0 || first > last || last > length {
-            return Err(format!("the patched solution has no lines {place}; correct `Guilty`"));
+            return Err(
+                format!("the patched solution has no lines {place}; correct `Guilty`").into()
+            );
         }
         Ok(guilty)
     }

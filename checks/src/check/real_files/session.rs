@@ -3,8 +3,8 @@
 
 use super::{Victim, kill_in_first_map};
 use crate::check::programs::{expect, run};
-use crate::problem::Problem;
-use checks::tree::{about, read_text};
+use checks::tree::read_text;
+use course::{Error, Result, about};
 use staff::work_tree::WorkTree;
 use std::fs;
 use std::process::Command;
@@ -27,32 +27,32 @@ pub struct Session<'t> {
 }
 
 impl Session<'_> {
-    pub fn new(place: &WorkTree) -> Result<Session<'_>, Problem> {
+    pub fn new(place: &WorkTree) -> Result<Session<'_>> {
         let page = read_text(&place.tree.join(PAGE))?;
         let word_count = read_text(&place.tree.join(WORD_COUNT))?;
         Ok(Session { place, page, word_count })
     }
 
-    pub fn run_before_step_one(&self) -> Result<(), Problem> {
+    pub fn run_before_step_one(&self) -> Result<()> {
         if !self.word_count.contains(self.block_after("```rust")?) {
-            return Err(Problem::Found(format!("the code in {PAGE} differs from {WORD_COUNT}")));
+            return Err(Error::found(format!("the code in {PAGE} differs from {WORD_COUNT}")));
         }
         self.run_as_shown("make mapreduce", "only sequentially")?;
         self.write_own_app()?;
         self.run_as_shown("make mapreduce APP=longest", "only sequentially")
     }
 
-    pub fn run_on_workers(&self) -> Result<(), Problem> {
+    pub fn run_on_workers(&self) -> Result<()> {
         self.write_own_app()?;
         self.run_as_shown("make mapreduce APP=longest", "the output equals")?;
         let job = self.typed("make mapreduce APP=longest FILES=\"docs/2*.md\" PAUSE=8s")?;
         if !kill_in_first_map(job, Victim::Worker)? {
-            return Err(Problem::Found(String::from("the session must survive a killed worker")));
+            return Err(Error::found("the session must survive a killed worker"));
         }
         Ok(())
     }
 
-    pub fn make_mistakes(&self) -> Result<(), Problem> {
+    pub fn make_mistakes(&self) -> Result<()> {
         expect(&mut self.shell("make mapreduce APP=grep"), false, "index, longest, wc")?;
         for [right, wrong, report] in PANICS {
             let said = self.run_mistake(right, wrong, report)?;
@@ -65,13 +65,13 @@ impl Session<'_> {
         expect(&mut self.shell("make mapreduce APP=index"), true, "ant 2 0-a.txt,2-c.txt").map(drop)
     }
 
-    fn run_mistake(&self, right: &str, wrong: &str, report: &str) -> Result<String, Problem> {
+    fn run_mistake(&self, right: &str, wrong: &str, report: &str) -> Result<String> {
         let file = self.place.tree.join("mr/examples/wrong.rs");
         fs::write(&file, self.word_count.replace(right, wrong)).map_err(about(&file))?;
         expect(&mut self.shell("make mapreduce APP=wrong"), false, report)
     }
 
-    fn write_own_app(&self) -> Result<(), Problem> {
+    fn write_own_app(&self) -> Result<()> {
         run(&mut self.typed("cp mr/examples/wc.rs mr/examples/longest.rs")?)?;
         let file = self.place.tree.join("mr/examples/longest.rs");
         let diff = self.block_after("```diff")?;
@@ -82,14 +82,14 @@ impl Session<'_> {
     }
 
     /// Runs a command, which must print these words and each line that the page shows.
-    fn run_as_shown(&self, command: &str, words: &str) -> Result<(), Problem> {
+    fn run_as_shown(&self, command: &str, words: &str) -> Result<()> {
         let said = expect(&mut self.shell(command), true, words)?;
         let mut shown = self.block_after(&format!("$ {command}"))?.lines();
         shown.try_for_each(|line| require(&said, &format!("{line}\n")))
     }
 
     /// Returns a command that must be on the page.
-    fn typed(&self, command: &str) -> Result<Command, Problem> {
+    fn typed(&self, command: &str) -> Result<Command> {
         self.block_after(&format!("$ {command}")).map(|_| self.shell(command))
     }
 
@@ -100,16 +100,16 @@ impl Session<'_> {
     }
 
     /// Returns the rest of the page's code block with this line.
-    fn block_after(&self, line: &str) -> Result<&str, Problem> {
+    fn block_after(&self, line: &str) -> Result<&str> {
         let parts = self.page.split_once(&format!("\n{line}\n"));
         let block = parts.and_then(|(_, rest)| rest.split("```").next());
-        block.ok_or_else(|| Problem::Found(format!("{PAGE} lacks the line {line:?}")))
+        block.ok_or_else(|| Error::found(format!("{PAGE} lacks the line {line:?}")))
     }
 }
 
-fn require(said: &str, words: &str) -> Result<(), Problem> {
+fn require(said: &str, words: &str) -> Result<()> {
     if !said.contains(words) {
-        return Err(Problem::Found(format!("the job must print {words:?}:\n{said}")));
+        return Err(Error::found(format!("the job must print {words:?}:\n{said}")));
     }
     Ok(())
 }

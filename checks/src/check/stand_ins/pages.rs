@@ -1,8 +1,7 @@
 //! Reads the stable items, methods and trait implementations from rustdoc's pages.
 
 use super::header::ImplHeader;
-use crate::problem::Problem;
-use checks::tree::about;
+use course::{Result, about};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
@@ -29,7 +28,7 @@ const PAGE_SECTIONS: [&str; 3] =
     ["implementations", "trait-implementations", "synthetic-implementations"];
 
 /// Fails if an entry of any kind is absent, because rustdoc has then changed its pages.
-pub fn require_known_format(api: &Api) -> Result<(), Problem> {
+pub fn require_known_format(api: &Api) -> Result<()> {
     let has = |name: &str, fits: fn(&ApiEntry) -> bool| api.get(name).is_some_and(fits);
     let is_understood = has("const std::sync::Mutex::new", |entry| entry.stable_since == 63)
         && has("std::sync::Mutex::clear_poison", |entry| entry.stable_since == 77)
@@ -40,13 +39,13 @@ pub fn require_known_format(api: &Api) -> Result<(), Problem> {
 }
 
 /// Reads the pages of a crate, whose own name is left out of all paths.
-pub fn read(folder: &Path) -> Result<Api, Problem> {
+pub fn read(folder: &Path) -> Result<Api> {
     let mut api = Api::new();
     read_module(folder, "", &mut api)?;
     Ok(api)
 }
 
-fn read_module(folder: &Path, prefix: &str, api: &mut Api) -> Result<(), Problem> {
+fn read_module(folder: &Path, prefix: &str, api: &mut Api) -> Result<()> {
     for entry in fs::read_dir(folder).map_err(about(folder))? {
         let file = entry.map_err(about(folder))?.path();
         let name = file.file_name().unwrap_or_default().to_string_lossy();

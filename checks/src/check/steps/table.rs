@@ -10,7 +10,7 @@ use crate::check::{
 };
 use crate::check_course::tree_names;
 use crate::cli::Command;
-use crate::problem::Problem;
+use course::Result;
 use std::time::Duration;
 
 /// Gives each step the comment above its row as its description.
@@ -255,7 +255,7 @@ const fn sweep(name: &'static str, lane: Lane, run: Run) -> Step {
     Step { command: Some(Command::Sweep), ..on_request(name, lane, run) }
 }
 
-fn words(text: &str) -> Result<Vec<String>, Problem> {
+fn words(text: &str) -> Result<Vec<String>> {
     Ok(text.split(' ').map(String::from).collect())
 }
 

@@ -2,9 +2,10 @@
 
 use super::*;
 use crate::cli::parse;
+use course::{Error, Exit, Result};
 use std::collections::BTreeSet;
 
-fn selected(line: &str) -> Result<Vec<String>, Problem> {
+fn selected(line: &str) -> Result<Vec<String>> {
     let words: Vec<_> = line.split(' ').map(Into::into).collect();
     let arguments = parse(&words, &|_| None).expect("a valid command line");
     Ok(select(&Course::load(), &arguments)?.iter().map(Job::to_string).collect())
@@ -44,7 +45,7 @@ fn a_name_means_the_row_without_cases_or_the_cases_of_the_sweep() {
     assert_eq!(names("check upgrade"), names("sweep upgrade"));
     assert_eq!(names("check --full upgrade"), names("sweep upgrade"));
     for wrong in ["check record", "sweep record", "check records:9", "check format:a"] {
-        assert!(matches!(selected(wrong), Err(Problem::Usage(_))), "{wrong}");
+        assert!(matches!(selected(wrong), Err(Error { exit: Exit::Usage, .. })), "{wrong}");
     }
 }
 

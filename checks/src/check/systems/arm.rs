@@ -4,7 +4,7 @@ use super::{ARM, check_faults, check_hashes, command_in, copy_of_kit, cross_carg
 use super::{install, install_targets, script, with_faults};
 use crate::check::CheckRun;
 use crate::check::programs::{expect, run};
-use crate::problem::Problem;
+use course::Result;
 use std::path::Path;
 use std::process::Command;
 
@@ -14,7 +14,7 @@ const VARIABLES: [(&str, &str); 3] = [
     ("QEMU_LD_PREFIX", "/usr/aarch64-linux-gnu"),
 ];
 
-pub fn test_under_qemu(check: &CheckRun) -> Result<(), Problem> {
+pub fn test_under_qemu(check: &CheckRun) -> Result<()> {
     if !install_targets(check)? || !install(check, "arm")? {
         return Ok(());
     }

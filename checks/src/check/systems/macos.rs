@@ -5,15 +5,15 @@ use super::{FILE_WITH_FAULTS, MACOS, OF_STUDENTS, command_in, copy_of_kit, cross
 use super::{install, install_targets, tools, with_faults};
 use crate::check::CheckRun;
 use crate::check::programs::{build_artifacts, expect, run};
-use crate::problem::Problem;
-use checks::tree::{about, files_below, read_text, write_file};
+use checks::tree::{files_below, read_text, write_file};
+use course::{Error, Result, about};
 use std::fs;
 use std::path::Path;
 use std::process::Command;
 
 const ONE_TEST: &str = "lab sim TEST=initial_election_2a SEED=0";
 
-pub fn link_and_imitate(check: &CheckRun) -> Result<(), Problem> {
+pub fn link_and_imitate(check: &CheckRun) -> Result<()> {
     if !install_targets(check)? || !install(check, "macos")? {
         return Ok(());
     }
@@ -36,11 +36,11 @@ fn link(tree: &Path) -> Command {
 }
 
 /// An edit leaves no more object files, and a test still names the library with its lines.
-fn check_object_files(tree: &Path) -> Result<(), Problem> {
+fn check_object_files(tree: &Path) -> Result<()> {
     let count = || {
         let built = tree.join("target").join(MACOS);
         let files = files_below(&built, Path::is_dir, |path| path.ends_with("incremental"))?;
-        Ok::<_, String>(files.iter().filter(|it| it.extension() == Some("o".as_ref())).count())
+        Ok::<_, Error>(files.iter().filter(|it| it.extension() == Some("o".as_ref())).count())
     };
     let before = count()?;
     let source = tree.join(FILE_WITH_FAULTS);
@@ -49,13 +49,13 @@ fn check_object_files(tree: &Path) -> Result<(), Problem> {
     let after = count()?;
     println!("{before} object files before an edit, and {after} after it");
     if after > before {
-        return Err(Problem::Found(String::from("object files pile up")));
+        return Err(Error::found("object files pile up"));
     }
     let program = built.into_iter().find(|it| it.name == "part_2c").and_then(|it| it.program);
     let program = program.ok_or(String::from("part_2c was not built"))?;
     let bytes = fs::read(&program).map_err(about(&program))?;
     if !String::from_utf8_lossy(&bytes).contains(".rlib(raft-") {
-        return Err(Problem::Found(String::from("backtraces would lack the student's lines")));
+        return Err(Error::found("backtraces would lack the student's lines"));
     }
     Ok(())
 }

@@ -7,10 +7,9 @@ use super::{Runner, files_of, with_faults};
 use super::{check_faults, check_hashes, command_in, copy_of_kit, install, script};
 use crate::check::CheckRun;
 use crate::check::programs::{self, empty_folder, expect, quoted, run};
-use crate::problem::Problem;
 use checks::tools::answer;
 use checks::tree::write_file;
-use course::root;
+use course::{Error, Result, root};
 use handout::tree::Tree;
 use restrictions::Originals;
 use std::path::{Path, PathBuf};
@@ -40,7 +39,7 @@ const AFTER_A_PANIC: [(&str, bool, &str); 14] = [
 struct Wine;
 
 impl Wine {
-    fn start(check: &CheckRun) -> Result<Option<Wine>, Problem> {
+    fn start(check: &CheckRun) -> Result<Option<Wine>> {
         if !install(check, "windows")? {
             return Ok(None);
         }
@@ -74,7 +73,7 @@ fn with_crlf(source: &str) -> String {
     source.replace('\n', "\r\n")
 }
 
-pub fn run_tests(check: &CheckRun) -> Result<(), Problem> {
+pub fn run_tests(check: &CheckRun) -> Result<()> {
     let Some(_wine) = Wine::start(check)? else { return Ok(()) };
     let tree = copy_of_kit(CLONE, |path, source| with_crlf(&with_faults(path, source)))?;
     let lab = |words: &str| lab_in(&tree, words);
@@ -94,18 +93,18 @@ pub fn run_tests(check: &CheckRun) -> Result<(), Problem> {
     run(&mut lab("hunt 2D 3B 4B 5A --runs=8 --optimized=0"))
 }
 
-fn check_real_threads(lab: Runner, tree: &Path) -> Result<(), Problem> {
+fn check_real_threads(lab: Runner, tree: &Path) -> Result<()> {
     run(lab("test KEEP=1 SEED=0").arg("TEST=2A 2B"))?;
     let mut on_linux = programs::lab(&["replay", "--record"]);
     on_linux.arg(tree.join("target/lab/rejoin_2b/run-1-seed-0/record.bin"));
     expect(&mut on_linux, true, "this is the same run").map(drop)
 }
 
-fn lab_in_terminal(tree: &Path, words: &str) -> Result<Terminal, Problem> {
+fn lab_in_terminal(tree: &Path, words: &str) -> Result<Terminal> {
     Terminal::start(tree, &format!("{} wine cargo lab {words}", quoted(&script("in-wine.sh"))))
 }
 
-fn check_ctrl_c(tree: &Path) -> Result<(), Problem> {
+fn check_ctrl_c(tree: &Path) -> Result<()> {
     let mut terminal = lab_in_terminal(tree, "test-2B")?;
     terminal.wait_for("Passed --")?;
     terminal.press(CTRL_C)?;
@@ -114,18 +113,18 @@ fn check_ctrl_c(tree: &Path) -> Result<(), Problem> {
     check_no_process_is_left()
 }
 
-fn check_no_process_is_left() -> Result<(), Problem> {
+fn check_no_process_is_left() -> Result<()> {
     let listed = answer(&mut in_wine(root(), "wine wmic process get name"));
     let listed = listed.unwrap_or_default().replace('\0', "");
     let is_left = ["lab.exe", "part_", "cargo", "rustc"].iter().any(|it| listed.contains(it));
     if is_left || !listed.contains("wmic") {
-        return Err(Problem::Found(format!("after Ctrl-C, the processes are:\n{listed}")));
+        return Err(Error::found(format!("after Ctrl-C, the processes are:\n{listed}")));
     }
     Ok(())
 }
 
 /// Makes a tree, solves its first part under the watch, and finishes it.
-pub fn follow_learner(check: &CheckRun) -> Result<(), Problem> {
+pub fn follow_learner(check: &CheckRun) -> Result<()> {
     let Some(_wine) = Wine::start(check)? else { return Ok(()) };
     let clone = copy_of_kit(CLONE, |_, source| with_crlf(&source))?;
     make_tree(&clone, "handout EDITION=2026")?;
@@ -160,13 +159,13 @@ pub fn follow_learner(check: &CheckRun) -> Result<(), Problem> {
 }
 
 /// Makes a tree under Wine. It must have the same files as on Linux.
-fn make_tree(clone: &Path, words: &str) -> Result<PathBuf, Problem> {
+fn make_tree(clone: &Path, words: &str) -> Result<PathBuf> {
     let tree = empty_folder("systems/my 筏")?;
     run(lab_in(clone, words).arg(as_setting(&tree)))?;
     let ours = without_facts_of_clone(files_of(&tree)?);
     let theirs = without_facts_of_clone(made_on_linux(words)?);
     match ours.keys().chain(theirs.keys()).find(|path| ours.get(*path) != theirs.get(*path)) {
-        Some(path) => Err(Problem::Found(format!("{words}: {} differs", path.display()))),
+        Some(path) => Err(Error::found(format!("{words}: {} differs", path.display()))),
         None => Ok(tree),
     }
 }
@@ -184,7 +183,7 @@ fn as_setting(tree: &Path) -> String {
     format!("DIR=Z:{}", tree.display()).replace('/', "\\")
 }
 
-fn made_on_linux(words: &str) -> Result<Tree, Problem> {
+fn made_on_linux(words: &str) -> Result<Tree> {
     let tree = empty_folder("systems/made-on-linux")?;
     run(programs::lab(&[]).args(words.split(' ')).arg(format!("DIR={}", tree.display())))?;
     files_of(&tree)

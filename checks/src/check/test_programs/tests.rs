@@ -1,15 +1,16 @@
 //! No test program can hold up its step. Scripts stand in for the programs.
 
 use super::*;
+use course::{Error, Result};
 
-fn run_script(script: &str, limit: Duration) -> Result<usize, Problem> {
+fn run_script(script: &str, limit: Duration) -> Result<usize> {
     let mut shell = Command::new("sh");
     shell.args(["-c", script]);
     run_test_program("a script", shell, limit)
 }
 
-fn found(what: &str) -> Result<usize, Problem> {
-    Err(Problem::Found(format!("the tests of a script {what} (see above)")))
+fn found(what: &str) -> Result<usize> {
+    Err(Error::found(format!("the tests of a script {what} (see above)")))
 }
 
 #[test]

@@ -3,14 +3,14 @@
 
 use super::*;
 use crate::sample;
-use course::Simulated;
+use course::{Result, Simulated};
 use std::time::Duration;
 
 const TASK: &str = "panicked at raft/src/log.rs:7: not yet implemented: 2B: append (5.3)";
 
 /// Judges the test of 2B as if its runs had ended like this while the parts in `open` were not done
 /// yet.
-fn judged(runs: &[Run], expected: Expected, open: &str, early: bool) -> Result<(), String> {
+fn judged(runs: &[Run], expected: Expected, open: &str, early: bool) -> Result<()> {
     let course = sample::course();
     let (part, test) = course.test("agree_2b").expect("the sample has the test");
     let test = Test { may_pass_early: early, ..test.clone() };
@@ -35,9 +35,9 @@ fn what_must_pass_passes() {
     assert_eq!(judged(&[passed], Expected::Passes, "", false), Ok(()));
     let problem = judged(&[failed("two leaders")], Expected::Passes, "", false);
     let expected = "agree_2b must pass, but: fail with seed 7 after 0.5 s: two leaders";
-    assert_eq!(problem, Err(expected.to_owned()));
+    assert_eq!(problem, Err(expected.to_owned().into()));
     let not_run = judged(&[], Expected::Passes, "", false);
-    assert_eq!(not_run, Err("agree_2b was not run".to_owned()));
+    assert_eq!(not_run, Err("agree_2b was not run".to_owned().into()));
 }
 
 #[test]

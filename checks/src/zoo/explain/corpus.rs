@@ -7,13 +7,12 @@
 //! ```
 
 use super::guilt::{self, Guilt};
-use crate::problem::Problem;
 use crate::zoo::bugs::fingerprint;
 use crate::zoo::page;
 use crate::zoo::record::write_atomically;
 use crate::zoo::run::{Specimen, ZooRunner, run};
-use checks::tree::{about, root};
-use course::Run;
+use checks::tree::root;
+use course::{Result, Run, about};
 use handout::build;
 use handout::tree::Tree;
 use serde::{Deserialize, Serialize};
@@ -60,7 +59,7 @@ pub fn kept_or_found(
     specimen: &Specimen,
     folder: &Path,
     accepts_outdated: bool,
-) -> Result<KeptBug, Problem> {
+) -> Result<KeptBug> {
     let file = folder.join(BUG_FILE);
     let json = fs::read(&file).unwrap_or_default();
     let earlier: Option<KeptBug> = serde_json::from_slice(&json).ok();
@@ -98,11 +97,7 @@ fn fingerprint_without_readers(tree: &Tree) -> String {
 }
 
 /// Writes the sources as a student would have them, and returns what the bug has changed in them.
-fn keep_sources(
-    runner: &ZooRunner,
-    specimen: &Specimen,
-    folder: &Path,
-) -> Result<Vec<Guilt>, String> {
+fn keep_sources(runner: &ZooRunner, specimen: &Specimen, folder: &Path) -> Result<Vec<Guilt>> {
     let patches = runner.zoo.stack(specimen.patch, specimen.base);
     let correct = runner.planter.sources(&patches[..patches.len() - 1])?;
     let mut wrong = runner.planter.sources(&patches)?;
@@ -125,7 +120,7 @@ fn find(
     work_tree: &WorkTree,
     specimen: &Specimen,
     known: Option<(String, u32)>,
-) -> Result<Option<KeptFailure>, Problem> {
+) -> Result<Option<KeptFailure>> {
     let exists = |name: &str| {
         !runner.course.parts_named(name).is_empty()
             || runner.course.tests().any(|(_, test)| test.name == name)

@@ -4,6 +4,7 @@ use super::corpus::{RUN_FOLDER, SOURCES_FOLDER};
 use super::guilt::{Guilt, function_at};
 use super::right_step::{self, NamedStep};
 use checks::tree::root;
+use course::Result;
 use handout::build;
 use serde::Deserialize;
 use staff::zoo::firing::Firing;
@@ -80,7 +81,7 @@ pub struct StepScore {
 }
 
 /// Lets this tree's runner explain the run that is kept in a folder.
-pub fn explanation_of(folder: &Path, test: &str) -> Result<Explanation, String> {
+pub fn explanation_of(folder: &Path, test: &str) -> Result<Explanation> {
     let mut lab = course::cargo();
     lab.args(["run", "--quiet", "--package=lab", "--", "explain", "--json", "--test", test]);
     lab.arg("--sources").arg(folder.join(SOURCES_FOLDER)).arg(folder.join(RUN_FOLDER));

@@ -4,6 +4,7 @@ use super::*;
 use crate::sample;
 use crate::zoo::record::Failure;
 use crate::zoo::sample::{bug, failure, record, stage};
+use course::{Error, Exit};
 
 fn survivor(name: &str, why: &str) -> Patch {
     Patch { survives: Some(why.to_owned()), ..bug(name, 4) }
@@ -117,7 +118,9 @@ fn what_is_wrong_with_a_bug_is_said() {
         ),
         (never, "never fired: "),
     ] {
-        let Err(Problem::Found(problem)) = verdict(&[row]) else { panic!("{expected}") };
+        let Err(Error { exit: Exit::Failed, message: problem }) = verdict(&[row]) else {
+            panic!("{expected}")
+        };
         assert!(problem.starts_with(expected), "{problem}");
         assert!(problem.ends_with(": waits on reference"), "{problem}");
     }

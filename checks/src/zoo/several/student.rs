@@ -2,10 +2,9 @@
 //! goes on. Experiments decide which bug that is, so no report has a part in it.
 
 use super::Design;
-use crate::problem::Problem;
 use crate::zoo::explain::RUN_FOLDER;
 use crate::zoo::run::run;
-use course::Run;
+use course::{Error, Result, Run};
 use serde::{Deserialize, Serialize};
 use staff::results::has_passed;
 use staff::work_tree::WorkTree;
@@ -39,7 +38,7 @@ pub(super) struct Student<'s> {
 }
 
 impl Student<'_> {
-    pub fn fix_one_by_one(&self, set: u32, mut bugs: Vec<String>) -> Result<Vec<Failure>, Problem> {
+    pub fn fix_one_by_one(&self, set: u32, mut bugs: Vec<String>) -> Result<Vec<Failure>> {
         let parts = self.design.tests.iter();
         let hunts = parts.clone().map(|part| (format!("hunt-{part}"), SCENARIOS));
         let mut failures = Vec::new();
@@ -57,7 +56,7 @@ impl Student<'_> {
                 let causes = self.causes(&bugs, test, failed, &folder)?;
                 let switches = self.switches(&bugs);
                 let Some(fixed) = causes.first() else {
-                    return Err(Problem::Found(format!("{test} fails, but no bug has fired")));
+                    return Err(Error::found(format!("{test} fails, but no bug has fired")));
                 };
                 bugs.retain(|bug| bug != fixed);
                 let id = failed.failure_cause().id;
@@ -75,13 +74,13 @@ impl Student<'_> {
         test: &str,
         failed: &Run,
         folder: &Path,
-    ) -> Result<Vec<String>, Problem> {
+    ) -> Result<Vec<String>> {
         let mut fired = bugs.to_vec();
         fired.retain(|bug| !Firing::of_switch(folder, bug).is_empty());
         if fired.len() <= 1 {
             return Ok(fired);
         }
-        let fails_alike = |bugs: &[String], count: u64| -> Result<bool, Problem> {
+        let fails_alike = |bugs: &[String], count: u64| -> Result<bool> {
             let runs =
                 self.failures(bugs, test, failed.seed..failed.seed + count, &["REPORTS=0"])?;
             Ok(runs.iter().any(|(_, run)| run.cause() == failed.cause()))
@@ -100,7 +99,7 @@ impl Student<'_> {
     }
 
     /// Plays the last part's hunt without bugs, and counts the failures and departures by kind.
-    pub fn alarms(&self, scenarios: u32) -> Result<BTreeMap<String, usize>, Problem> {
+    pub fn alarms(&self, scenarios: u32) -> Result<BTreeMap<String, usize>> {
         let hunt = Vec::from_iter(self.design.tests.last().map(|part| format!("hunt-{part}")));
         let arguments = ["sim", &format!("SEEDS={scenarios}"), "OPTIMIZED=1", "REPORTS=0"];
         let variables = [self.variable(&[]), ("LAB_VIEWS", "required".into())];
@@ -118,7 +117,7 @@ impl Student<'_> {
         tests: &str,
         seeds: Range<u64>,
         settings: &[&str],
-    ) -> Result<Vec<(String, Run)>, Problem> {
+    ) -> Result<Vec<(String, Run)>> {
         let seeds = format!("SEEDS={}..{}", seeds.start, seeds.end);
         let arguments = [&["sim", &seeds, "JOBS=1", "OPTIMIZED=1"], settings].concat();
         let results = run(self.work_tree, &arguments, &[tests.to_owned()], &[self.variable(bugs)])?;

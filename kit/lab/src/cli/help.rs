@@ -1,8 +1,7 @@
 //! The help texts. `make help-all` and `lab help` print the same overview. `lab COMMAND --help`
 //! prints the command's page of `pages.txt`. All texts fit a terminal of 80 columns.
 
-use crate::exit::Exit;
-use course::{advised, edition, translated};
+use course::{Exit, advised, edition, translated};
 use std::sync::LazyLock;
 
 const OVERVIEW_FILE: &str = "docs/help-all.txt";

@@ -1,9 +1,8 @@
 //! Does the Makefile's work for `cargo lab test-2A SEED=3`: puts the settings into the environment,
 //! and forwards the target to the program that has it.
 
-use crate::exit::CommandError;
 use course::commands::{self, Program};
-use course::{CLEAN, root};
+use course::{CLEAN, Error, Result, root};
 use std::env;
 use std::ffi::OsString;
 use std::path::Path;
@@ -16,9 +15,11 @@ struct Targets<'w> {
 }
 
 /// If the words are make's, runs their targets until one fails, and ends with its exit code.
-pub fn forward(words: &[OsString]) -> Result<(), CommandError> {
+pub fn forward(words: &[OsString]) -> Result<()> {
     let words: Option<Vec<&str>> = words.iter().map(|word| word.to_str()).collect();
-    let Some(call) = Targets::read(&words.unwrap_or_default())? else { return Ok(()) };
+    let Some(call) = Targets::read(&words.unwrap_or_default()).map_err(Error::usage)? else {
+        return Ok(());
+    };
     let (last, earlier) = call.targets.split_last().expect("a call has a target");
     for target in earlier {
         let status = call.program_for(target)?.status()?;
@@ -82,13 +83,13 @@ impl<'w> Targets<'w> {
         }
     }
 
-    fn program_for(&self, target: &str) -> Result<Command, CommandError> {
+    fn program_for(&self, target: &str) -> Result<Command> {
         let names: Vec<&str> = self.settings.iter().map(|(name, _)| *name).collect();
         let is_clone = root().join("staff").is_dir();
         let mut command = match program_of(target) {
-            Some(Program::Script) => return Ok(clean()?),
+            Some(Program::Script) => return Ok(clean().map_err(Error::usage)?),
             Some(Program::Handout) if !is_clone => {
-                return Err(format!("{target} works only in a clone of the kit").into());
+                return Err(Error::usage(format!("{target} works only in a clone of the kit")));
             }
             Some(Program::Handout) => program_in("handout"),
             _ if target == "upgrade" && names.contains(&"DIR") => {

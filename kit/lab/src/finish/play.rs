@@ -5,7 +5,6 @@ use super::estimate::Estimate;
 use super::print;
 use super::stages::{Stage, Work};
 use crate::arguments::{Outlook, TestArguments};
-use crate::exit::{CommandError, Exit};
 use crate::progress::{PassedStages, Progress};
 use crate::report::outlook::roughly;
 use crate::run::artifacts::Artifacts;
@@ -16,7 +15,7 @@ use crate::scenario_files::InvalidFile;
 use crate::select::SelectedTest;
 use crate::sources::{code_of, code_version};
 use crate::{hunt, test};
-use course::{Course, Part, root};
+use course::{Course, Error, Exit, Part, Result, root};
 use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::{Duration, Instant};
@@ -42,7 +41,7 @@ pub struct Play<'p> {
 
 impl Play<'_> {
     /// Returns `None` if all stages have passed.
-    pub fn run(&self) -> Result<Option<Stop>, CommandError> {
+    pub fn run(&self) -> Result<Option<Stop>> {
         let began = Instant::now();
         // A stage overlooks a signal that comes after its last run.
         let interrupt = Interrupt::watch()?;
@@ -101,7 +100,7 @@ impl Play<'_> {
     }
 
     /// A stage depends on all sources of the tree, on its scenarios, and on the settings.
-    fn passed_earlier(&self) -> Result<PassedStages, CommandError> {
+    fn passed_earlier(&self) -> Result<PassedStages> {
         let mut hasher = DefaultHasher::new();
         (self.code, code_version::hash(root())?, self.invalid.len()).hash(&mut hasher);
         for stage in self.stages {
@@ -139,14 +138,14 @@ impl Play<'_> {
     }
 
     /// One Cargo compiles the programs of all stages side by side.
-    fn compile(&self, cargo: &Cargo, artifacts: &Artifacts) -> Result<(), CommandError> {
+    fn compile(&self, cargo: &Cargo, artifacts: &Artifacts) -> Result<()> {
         for (profile, tests) in self.builds() {
             cargo.build_tests(&tests, profile, artifacts)?;
         }
         Ok(())
     }
 
-    fn run_stage(&self, stage: &Stage, outlook: Outlook) -> Result<Exit, CommandError> {
+    fn run_stage(&self, stage: &Stage, outlook: Outlook) -> Result<Exit> {
         let mut work = stage.work.clone();
         work.arguments_mut().outlook = Some(outlook);
         match &work {
@@ -156,7 +155,7 @@ impl Play<'_> {
     }
 }
 
-fn reported(error: CommandError) -> Exit {
+fn reported(error: Error) -> Exit {
     eprintln!("error: {}", error.message);
     error.exit
 }

@@ -3,11 +3,10 @@
 
 use super::estimate::{Cost, cost_of};
 use crate::arguments::{StressArguments, TestArguments};
-use crate::exit::CommandError;
 use crate::run::profile::{Profile, first_scenarios};
 use crate::select::{SelectedTest, with_earlier_parts};
 use crate::session::selected;
-use course::{Course, MAKE, Mode, Part, Simulation, sorted};
+use course::{Course, MAKE, Mode, Part, Result, Simulation, sorted};
 use std::num::NonZeroU32;
 
 /// The scheduling points of a first look at some tests. It finds a common bug before any long
@@ -48,11 +47,7 @@ pub enum Work {
 ///
 /// All simulations use the optimized build. The long ones need it, so the short ones get it for
 /// free. The stage on real threads uses the build that `make test` uses.
-pub fn of<'c>(
-    course: &'c Course,
-    part: &Part,
-    common: &TestArguments,
-) -> Result<Vec<Stage<'c>>, CommandError> {
+pub fn of<'c>(course: &'c Course, part: &Part, common: &TestArguments) -> Result<Vec<Stage<'c>>> {
     let mut stages = vec![on_real_threads(course, part, common)];
     let common = &TestArguments { optimized: common.optimized.or(Some(true)), ..common.clone() };
     stages.extend(simulations(part, MANY_SEEDS, common));

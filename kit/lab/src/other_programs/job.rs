@@ -2,13 +2,12 @@
 
 use super::Program;
 use crate::arguments::JobArguments;
-use crate::exit::{CommandError, Exit};
 use crate::run::artifacts::cannot_write;
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::Interrupt;
 use crate::run::profile::Profile;
 use crate::text::short;
-use course::{SortedSet, root};
+use course::{Error, Exit, Result, SortedSet, root};
 use restrictions::{Scope, library, tasks_in};
 use serde_json::Value;
 use std::ffi::OsString;
@@ -27,11 +26,11 @@ const GIVEN_APPS: [&str; 2] = ["index", "wc"];
 const LARGE_INPUT_BYTES: u64 = 2_000_000;
 
 /// Replaces this process with the coordinator of a job. Each job gets a new folder.
-pub fn mapreduce(job: JobArguments) -> Result<Exit, CommandError> {
+pub fn mapreduce(job: JobArguments) -> Result<Exit> {
     if !course::student_crates().contains(&"mr") {
-        return Err(String::from("this course has no part on MapReduce").into());
+        return Err(Error::usage("this course has no part on MapReduce"));
     }
-    let source = source_of(&job.app, root())?;
+    let source = source_of(&job.app, root()).map_err(Error::usage)?;
     let mut program = build(source.as_deref(), profile_for(&job.inputs))?;
     let jobs = short(&program.artifacts.target().join("mapreduce"));
     let mut numbered = (1_u32..).map(|number| jobs.join(number.to_string()));
@@ -74,7 +73,7 @@ fn announce_role() -> &'static str {
     "sequential"
 }
 
-fn build(source: Option<&Path>, profile: Profile) -> Result<Program, CommandError> {
+fn build(source: Option<&Path>, profile: Profile) -> Result<Program> {
     let interrupt = Interrupt::unwatched();
     let cargo = Cargo::new(&interrupt);
     let artifacts = cargo.open_artifacts()?;

@@ -5,13 +5,14 @@
 //! and the verdict stays the broken rule.
 
 use crate::arguments::TestArguments;
-use crate::exit::CommandError;
 use crate::run::artifacts::CHOICES_FILE;
 use crate::run::origin::Origin;
 use crate::run::profile::Profile;
 use crate::select::select;
 use crate::session::Session;
-use course::{CauseId, ChoicesFile, Course, Mode, Role, Run, RunVerdict, Seeds, TestRequest};
+use course::{
+    CauseId, ChoicesFile, Course, Error, Mode, Result, Role, Run, RunVerdict, Seeds, TestRequest,
+};
 use std::path::Path;
 use std::slice::from_ref;
 use std::time::Duration;
@@ -45,10 +46,14 @@ pub fn play_on(
     folder: &Path,
     run: &Run,
     failed: &Trace,
-) -> Result<Sequel, CommandError> {
+) -> Result<Sequel> {
     eprintln!("playing {} on past the failure, to show what it leads to", origin.test.name);
     let seeds = Seeds::one(run.seed);
-    let simulation = ChoicesFile::read(&folder.join(CHOICES_FILE))?.header.simulation()?;
+    let simulation = ChoicesFile::read(&folder.join(CHOICES_FILE))
+        .map_err(Error::usage)?
+        .header
+        .simulation()
+        .map_err(Error::usage)?;
     let request = TestRequest {
         role: Role::Child,
         mode: Mode::Sim,

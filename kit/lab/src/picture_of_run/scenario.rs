@@ -2,7 +2,6 @@
 //! because the terminal may have no browser.
 
 use super::film::{self, Sequel};
-use crate::exit::{CommandError, Exit};
 use crate::language::say;
 use crate::report::color::Colors;
 use crate::report::diagnosis::{Diagnosis, Label, Section, draw_sections};
@@ -10,7 +9,7 @@ use crate::report::failure::rest_of_message;
 use crate::report::terminal;
 use crate::run::origin::Origin;
 use crate::step_notes;
-use course::{CauseId, Course, Run, Statement, root};
+use course::{CauseId, Course, Exit, Result, Run, Statement, root};
 use std::io::{IsTerminal, stderr};
 use viewer::Picture;
 
@@ -23,7 +22,7 @@ pub fn complete(
     origin: &Origin,
     run: &Run,
     diagnosis: Option<Diagnosis>,
-) -> Result<Option<Diagnosis>, CommandError> {
+) -> Result<Option<Diagnosis>> {
     let is_of_guide = course.test(&origin.test.name).is_some_and(|(part, _)| part.has_examples());
     picture.commentary.is_lesson = is_of_guide && origin.warning().is_none();
     let mut summary = String::new();
@@ -70,7 +69,7 @@ fn add_harm(
     origin: &Origin,
     run: &Run,
     diagnosis: &mut Diagnosis,
-) -> Result<(), CommandError> {
+) -> Result<()> {
     let played_on = match play_on(course, picture, origin, run, diagnosis) {
         Ok(played_on) => played_on,
         Err(error) if matches!(error.exit, Exit::Interrupted(_)) => return Err(error),
@@ -108,7 +107,7 @@ fn play_on(
     origin: &Origin,
     run: &Run,
     diagnosis: &Diagnosis,
-) -> Result<Option<Run>, CommandError> {
+) -> Result<Option<Run>> {
     let failed = picture.trace.as_mut().filter(|_| film::can_play_on(origin, run));
     let (Some(failed), Some(folder)) = (failed, &run.files) else { return Ok(None) };
     match film::play_on(course, origin, folder, run, failed)? {

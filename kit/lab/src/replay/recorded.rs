@@ -4,7 +4,6 @@ use super::notes::{log_note, origin_lines, whole_report};
 use super::{debugger_commands, log_to_print};
 use crate::arguments::TestArguments;
 use crate::diagnose::Inquiry;
-use crate::exit::{CommandError, Exit};
 use crate::report::console::Console;
 use crate::report::diagnosis::{Section, draw_sections};
 use crate::report::json::TestReportJson;
@@ -16,7 +15,9 @@ use crate::run::results::Results;
 use crate::run::simulate::LoggedRun;
 use crate::select::{SelectedTest, check_known, select};
 use crate::session::{BuildOutput, Session};
-use course::{Course, Mode, RecordFile, RecordHeader, Run, RunRecord, RunVerdict, Seeds};
+use course::{
+    Course, Error, Exit, Mode, RecordFile, RecordHeader, Result, Run, RunRecord, RunVerdict, Seeds,
+};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -27,9 +28,9 @@ struct Replay<'r> {
     header: RecordHeader,
 }
 
-pub fn replay(course: &Course, given: &TestArguments, record: &Path) -> Result<Exit, CommandError> {
+pub fn replay(course: &Course, given: &TestArguments, record: &Path) -> Result<Exit> {
     let (arguments, header) = arguments_for(course, given, record)?;
-    let json = open_json(arguments.json.as_deref())?;
+    let json = open_json(arguments.json.as_deref()).map_err(Error::usage)?;
     let session = Session::begin(&arguments, select(course, &arguments.selectors)?)?;
     let replay = Replay { session, record, header };
     let mut results = Results::new(&replay.session.tests, Mode::Os, 1);
@@ -43,20 +44,16 @@ pub fn replay(course: &Course, given: &TestArguments, record: &Path) -> Result<E
 }
 
 /// Replays a record without a report, and returns the folder with its whole log.
-pub fn replay_and_keep(
-    course: &Course,
-    given: &TestArguments,
-    record: &Path,
-) -> Result<PathBuf, CommandError> {
+pub fn replay_and_keep(course: &Course, given: &TestArguments, record: &Path) -> Result<PathBuf> {
     let (arguments, header) = arguments_for(course, given, record)?;
     let session = Session::begin(&arguments, select(course, &arguments.selectors)?)?;
     let built = session.build(session.profile())?;
     let versions = origin_lines(&header.kit, header.processor.as_deref());
     let versions = draw_sections(&versions, terminal::width());
     let replayed = Replay { session, record, header }.follow(&built)?;
-    let (run, _) = replayed.ok_or(String::from("the replay was stopped"))?;
+    let (run, _) = replayed.ok_or(String::from("the replay was stopped")).map_err(Error::usage)?;
     let problem = format!("{}\n{versions}", run.what.unwrap_or_default());
-    run.files.ok_or_else(|| problem.trim_end().to_owned().into())
+    run.files.ok_or_else(|| Error::usage(problem.trim_end().to_owned()))
 }
 
 /// Returns the arguments with the test and the settings of the record.
@@ -64,15 +61,15 @@ fn arguments_for(
     course: &Course,
     given: &TestArguments,
     record: &Path,
-) -> Result<(TestArguments, RecordHeader), CommandError> {
-    let header = RecordFile::read(record)?.header;
+) -> Result<(TestArguments, RecordHeader)> {
+    let header = RecordFile::read(record).map_err(Error::usage)?.header;
     let RecordHeader { test, seed, .. } = &header;
     let file = record.display();
     if course.test(test).is_none() {
         let test = test.escape_debug();
-        return Err(
-            format!("{file} is a record of {test}, a test that this workspace lacks").into()
-        );
+        return Err(Error::usage(format!(
+            "{file} is a record of {test}, a test that this workspace lacks"
+        )));
     }
     check_known(course, &given.selectors)?;
     let is_other_test = |words: &[String]| {
@@ -83,9 +80,12 @@ fn arguments_for(
         || given.request.seeds.is_some_and(is_other_seed)
     {
         let advice = "leave out TEST and SEED";
-        return Err(format!("{file} is a record of {test} with seed {seed}: {advice}").into());
+        return Err(Error::usage(format!(
+            "{file} is a record of {test} with seed {seed}: {advice}"
+        )));
     }
-    let recorded = header.request().map_err(|problem| format!("{file}: {problem}"))?;
+    let recorded =
+        header.request().map_err(|problem| format!("{file}: {problem}")).map_err(Error::usage)?;
     let mut arguments = TestArguments { selectors: vec![test.clone()], ..given.clone() };
     let request = &mut arguments.request;
     request.mode = Mode::Os;
@@ -102,7 +102,7 @@ impl Replay<'_> {
     }
 
     /// Adds the run to the results, and returns the text to print.
-    fn run(&self, results: &mut Results) -> Result<String, CommandError> {
+    fn run(&self, results: &mut Results) -> Result<String> {
         let is_for_debugger = self.session.arguments.request.simulation.has_real_threads();
         let profile = if is_for_debugger { Profile::Debugger } else { self.session.profile() };
         let built = self.session.build(profile)?;
@@ -130,7 +130,7 @@ impl Replay<'_> {
 
     /// Replays the record, and keeps the files unless the replay departs. Also returns the log to
     /// print.
-    fn follow(&self, built: &BuildOutput) -> Result<Option<(Run, String)>, CommandError> {
+    fn follow(&self, built: &BuildOutput) -> Result<Option<(Run, String)>> {
         let runner = self.session.runner(built);
         let replayed = runner.replay_record(self.selected(), self.record, &self.header)?;
         let Some(LoggedRun { files, result: mut run }) = replayed else { return Ok(None) };

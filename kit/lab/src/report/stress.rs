@@ -1,13 +1,12 @@
 //! The output of `lab stress`, `lab hunt` and `lab merge`: the progress, and the last line.
 
-use crate::exit::Exit;
 use crate::report::color::Colors;
 use crate::report::one_run::observation;
 use crate::report::table::with_thousands_separators;
 use crate::run::results::Results;
 use crate::select::SelectedTest;
 use crate::text::{counted, printable};
-use course::{Mode, Run, RunShare, RunVerdict};
+use course::{Exit, Mode, Run, RunShare, RunVerdict};
 use std::time::Duration;
 
 /// Returns the first line, which says what will run.

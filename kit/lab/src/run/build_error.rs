@@ -1,11 +1,10 @@
 //! Says why a build failed. Only an error that the compiler reports in the student's code, or in
 //! code that uses it, counts against the student.
 
-use crate::exit::{CommandError, Exit};
 use crate::run::contract::unmet_lines;
 use crate::run::imports;
 use crate::text::short;
-use course::{cargo_messages, student_crates};
+use course::{Error, Exit, cargo_messages, student_crates};
 use serde_json::Value;
 use std::path::Path;
 use std::process::Output;
@@ -14,14 +13,14 @@ use std::process::Output;
 const DAMAGED_BUILD_CODES: [&str; 3] = ["E0460", "E0514", "E0786"];
 
 /// Explains a failed run of Cargo, whose standard output has the compiler's messages as JSON.
-pub fn explain(output: &Output, target: &Path) -> CommandError {
+pub fn explain(output: &Output, target: &Path) -> Error {
     let errors: Vec<Value> = cargo_messages(&output.stdout).filter(is_error_in_source).collect();
     let mut packages = errors.iter().filter_map(package_folder);
     if packages.clone().any(uses_students_code) {
         let message = students_error(&output.stdout) + &imports::advice(&errors);
-        return CommandError { exit: Exit::NotBuilt, message };
+        return Error { exit: Exit::NotBuilt, message };
     }
-    CommandError::kit_fault(match packages.next() {
+    Error::kit_fault(match packages.next() {
         Some(package) => format!(
             "{} does not compile, but it is not your code: undo any change to it, or get the \
              handout again",

@@ -8,9 +8,8 @@ mod statistics;
 
 pub use per_test::{FailureGroup, ShrunkScenario, TestResults};
 
-use crate::exit::Exit;
 use crate::select::SelectedTest;
-use course::{Mode, Part, RELEASE, Run, RunShare, RunVerdict};
+use course::{Exit, Mode, Part, RELEASE, Run, RunShare, RunVerdict};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::fs;

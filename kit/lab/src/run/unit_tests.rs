@@ -5,13 +5,12 @@ mod message;
 
 pub use message::StepMessage;
 
-use crate::exit::CommandError;
 use crate::run::artifacts::Artifacts;
 use crate::run::cargo::{Cargo, Executable};
 use crate::run::interrupt::Interrupt;
 use crate::run::load::is_machine_busy;
 use crate::sources::sources;
-use course::{KillReason, MAX_SLOWDOWN, ProcessExit, limit_resources};
+use course::{Error, KillReason, MAX_SLOWDOWN, ProcessExit, Result, limit_resources};
 use labos::signal::{self, SIGHUP, SIGINT, SIGKILL, SIGTERM};
 use serde::{Deserialize, Serialize};
 use std::fs;
@@ -90,7 +89,7 @@ pub struct UnitTests<'i> {
 }
 
 impl<'i> UnitTests<'i> {
-    pub fn build(package: &str, interrupt: &'i Interrupt) -> Result<UnitTests<'i>, CommandError> {
+    pub fn build(package: &str, interrupt: &'i Interrupt) -> Result<UnitTests<'i>> {
         let cargo = Cargo::new(interrupt);
         let artifacts = cargo.open_artifacts()?;
         let program = cargo.build_unit_tests(package, &artifacts)?;
@@ -103,7 +102,7 @@ impl<'i> UnitTests<'i> {
         package: &str,
         interrupt: &'i Interrupt,
         artifacts: &'i Artifacts,
-    ) -> Result<UnitTests<'i>, CommandError> {
+    ) -> Result<UnitTests<'i>> {
         let program = Cargo::new(interrupt).silent().build_unit_tests(package, artifacts)?;
         UnitTests::in_program(package, program, interrupt)
     }
@@ -112,7 +111,7 @@ impl<'i> UnitTests<'i> {
         package: &str,
         program: Executable,
         interrupt: &'i Interrupt,
-    ) -> Result<UnitTests<'i>, CommandError> {
+    ) -> Result<UnitTests<'i>> {
         let mut tests = UnitTests {
             package: package.to_owned(),
             program,
@@ -123,7 +122,7 @@ impl<'i> UnitTests<'i> {
         let Ended { has_passed: has_listed, output: list, .. } = tests.run_program(&["--list"]);
         if !has_listed && interrupt.signal().is_none() {
             let problem = format!("cannot list the unit tests of {package}: {}", list.trim_end());
-            return Err(CommandError::kit_fault(problem));
+            return Err(Error::kit_fault(problem));
         }
         tests.names =
             list.lines().filter_map(|it| it.strip_suffix(": test")).map(From::from).collect();

@@ -3,7 +3,6 @@
 use super::{stages, words};
 use crate::arguments::TestArguments;
 use crate::diagnose::Inquiry;
-use crate::exit::{CommandError, Exit};
 use crate::kept_runs;
 use crate::language::say;
 use crate::look::{Doubt, Finding, Look, UnclearRun};
@@ -22,7 +21,9 @@ use crate::session::{BuildOutput, RunLoop, Session, selected};
 use crate::sources::is_unedited_reference;
 use crate::status::Status;
 use crate::steps::test_steps;
-use course::{CauseId, Course, Mode, NoteId, Part, Run, RunVerdict, Seeds, TestRequest};
+use course::{
+    CauseId, Course, Error, Exit, Mode, NoteId, Part, Result, Run, RunVerdict, Seeds, TestRequest,
+};
 
 pub struct Search<'s> {
     pub course: &'s Course,
@@ -50,7 +51,7 @@ enum Judgement {
 
 impl Search<'_> {
     /// Runs the checks up to the first finding, and adds their results to the look.
-    pub fn run(&self, look: &mut Look) -> Result<Option<Shown>, CommandError> {
+    pub fn run(&self, look: &mut Look) -> Result<Option<Shown>> {
         let name = &self.part.name;
         let _status = Status::announce(&say!(
             "Taking a second look at {name}. The argument ADVICE=0 leaves it out.",
@@ -64,7 +65,7 @@ impl Search<'_> {
         searched
     }
 
-    fn run_checks(&self, look: &mut Look) -> Result<Option<Shown>, CommandError> {
+    fn run_checks(&self, look: &mut Look) -> Result<Option<Shown>> {
         let Search { course, part, common, interrupt } = *self;
         let cargo = Cargo::new(interrupt).silent();
         // A newcomer's first command tests our own solution, which is not worth a longer build.
@@ -97,7 +98,7 @@ impl Search<'_> {
         let stopped = stopped.map(|it| failed_step::stopped(&it.part, it.number, &it.failure));
         let slow = look.without_result.iter().find(|run| run.why == Doubt::TooSlow);
         match stopped.or(slow.map(|run| format!("{}: {}", words::doubt(run), run.again))) {
-            Some(message) => Err(CommandError { exit: Exit::Undecided, message }),
+            Some(message) => Err(Error { exit: Exit::Undecided, message }),
             None => Ok(None),
         }
     }
@@ -109,7 +110,7 @@ impl Search<'_> {
         session: &Session<'c>,
         built: &BuildOutput,
         look: &mut Look,
-    ) -> Result<Option<(SelectedTest<'c>, Run)>, CommandError> {
+    ) -> Result<Option<(SelectedTest<'c>, Run)>> {
         let seeds = session.arguments.runs();
         let mut results = Results::new(&session.tests, Mode::Sim, seeds);
         // The failures that prove nothing, each as its seed and the index of its test.
@@ -122,7 +123,7 @@ impl Search<'_> {
             self.interrupt.supervisor.resume();
             let mut runs = results.tests.iter().flat_map(|test| &test.runs);
             if let Some(fault) = runs.find(|run| run.verdict == RunVerdict::Kit) {
-                return Err(CommandError::kit_fault(fault.in_brief()));
+                return Err(Error::kit_fault(fault.in_brief()));
             }
             // A new failure has stopped the other workers, which may have had lower seeds.
             if failures(&results, &dismissed) != known {
@@ -150,16 +151,16 @@ impl Search<'_> {
         }
         if results.first_missing_run() < seeds.into() {
             let why = say!("a simulation ended early", "一次模拟提前结束了");
-            return Err(CommandError::kit_fault(why));
+            return Err(Error::kit_fault(why));
         }
         count_passes(&results, look);
         Ok(None)
     }
 
-    fn check_interrupt(&self) -> Result<(), CommandError> {
+    fn check_interrupt(&self) -> Result<()> {
         let Some(signal) = self.interrupt.signal() else { return Ok(()) };
         let message = say!("it was interrupted", "它被中断了");
-        Err(CommandError { exit: Exit::Interrupted(signal), message })
+        Err(Error { exit: Exit::Interrupted(signal), message })
     }
 }
 
@@ -174,13 +175,13 @@ fn failures(results: &Results, dismissed: &[(u64, usize)]) -> Vec<(u64, usize)> 
     found
 }
 
-fn judge(runner: &Runner, selected: &SelectedTest, run: &Run) -> Result<Judgement, CommandError> {
+fn judge(runner: &Runner, selected: &SelectedTest, run: &Run) -> Result<Judgement> {
     let simulate = |seed, request: &TestRequest| {
         let outcome = runner.simulate_batch(selected, Seeds::one(seed), request)?;
         let run = outcome.results.into_iter().next().unwrap_or_default();
         match run.verdict.is_telling() {
             true => Ok(run),
-            false => Err(CommandError::kit_fault(run.in_brief())),
+            false => Err(Error::kit_fault(run.in_brief())),
         }
     };
     let request = &runner.request;

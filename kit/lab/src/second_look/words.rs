@@ -1,7 +1,6 @@
 //! Puts the result of a second look into words.
 
 use super::search::Shown;
-use crate::exit::{CommandError, Exit};
 use crate::language::say;
 use crate::look::{Doubt, Look, UnclearRun};
 use crate::next::{line, paragraph};
@@ -9,7 +8,7 @@ use crate::report::color::Colors;
 use crate::report::{failed_step, terminal};
 use crate::run::unit_tests::FailedStep;
 use crate::text::{counted, printable};
-use course::{Course, MAKE, Part, PartKey, RunVerdict, edition};
+use course::{Course, Error, Exit, MAKE, Part, PartKey, RunVerdict, edition};
 
 /// Returns the diagnosis and the verdict. In the watch, the line with the keys follows them.
 pub fn failed(part: &Part, shown: &Shown, is_in_watch: bool, colors: Colors) -> String {
@@ -26,7 +25,7 @@ pub fn failed(part: &Part, shown: &Shown, is_in_watch: bool, colors: Colors) -> 
 }
 
 /// Returns the reason why a look has no result, and the verdict.
-pub fn unfinished(part: &Part, error: &CommandError, colors: Colors) -> String {
+pub fn unfinished(part: &Part, error: &Error, colors: Colors) -> String {
     let word = match error.exit {
         Exit::Interrupted(_) => colors.paint(RunVerdict::Stopped, RunVerdict::Stopped),
         Exit::KitFault => colors.paint(RunVerdict::Kit, RunVerdict::Kit),

@@ -1,7 +1,6 @@
 //! Finds the failure that `lab shrink` is asked for: a seed, a record, or else the last failure.
 
 use crate::arguments::TestArguments;
-use crate::exit::CommandError;
 use crate::findings::run_in;
 use crate::kept_runs;
 use crate::replay::{last_kept, with_choices};
@@ -10,16 +9,20 @@ use crate::run::profile::Profile;
 use crate::select::select;
 use crate::session::Session;
 use crate::text::counted;
-use course::{Course, MAKE, RecordFile, Run, Seeds};
+use course::{Course, Error, MAKE, RecordFile, Result, Run, Seeds};
 use std::path::Path;
 
 /// Returns the arguments with the test, the seed and the settings of that failure.
-pub fn complete(course: &Course, given: &TestArguments) -> Result<TestArguments, CommandError> {
+pub fn complete(course: &Course, given: &TestArguments) -> Result<TestArguments> {
     let folder = match &given.choices {
         Some(file) if RecordFile::is_record(file) => {
-            let header = RecordFile::read(file)?.header;
+            let header = RecordFile::read(file).map_err(Error::usage)?.header;
             let folder = kept_runs::with_seed(&header.test, header.seed);
-            Some(folder.ok_or(format!("replay this record first, then run {MAKE} shrink"))?)
+            Some(
+                folder
+                    .ok_or(format!("replay this record first, then run {MAKE} shrink"))
+                    .map_err(Error::usage)?,
+            )
         }
         None if given.request.seeds.is_some() => return Ok(given.clone()),
         None if last_kept(course, &given.selectors, CHOICES_FILE).is_none() => {
@@ -46,11 +49,7 @@ fn failure_in(folder: &Path) -> Option<(String, Run)> {
 }
 
 /// Looks for a seed that fails like a run on real threads, also with more pauses between locks.
-fn with_similar_seed(
-    course: &Course,
-    given: &TestArguments,
-    run: &Run,
-) -> Result<TestArguments, CommandError> {
+fn with_similar_seed(course: &Course, given: &TestArguments, run: &Run) -> Result<TestArguments> {
     let session = Session::begin(given, select(course, &given.selectors)?)?;
     let built = session.build(Profile::for_search(given))?;
     let selected = &session.tests[0];
@@ -68,7 +67,7 @@ fn with_similar_seed(
         }
         tried += seeds;
     }
-    Err(CommandError::from(format!(
+    Err(Error::usage(format!(
         "cannot shrink {name}: no such failure in {}. {MAKE} sim TEST={name} SEEDS=10000 tries \
          more, and {MAKE} replay repeats the run on real threads",
         counted(tried, "simulated run")

@@ -1,13 +1,12 @@
 //! Replaces the sources of a crate with the answers, for a learner who skips it.
 
-use crate::exit::CommandError;
 use crate::kept_runs;
 use crate::language::say;
 use crate::progress::Progress;
 use crate::select::{part_named, played_for};
 use crate::sources::ANSWERS_MARK;
 use crate::text::short;
-use course::{Course, MAKE, SolvedCrate, cargo, root};
+use course::{Course, Error, MAKE, Result, SolvedCrate, cargo, root};
 use labos::files::move_folder;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
@@ -16,21 +15,30 @@ use std::{fs, io};
 const OWN_CODE: &str = "own-code";
 
 /// Returns a report.
-pub fn take_crate(course: &Course, name: &str) -> Result<String, CommandError> {
-    let solutions = super::read()?;
+pub fn take_crate(course: &Course, name: &str) -> Result<String> {
+    let solutions = super::read().map_err(Error::usage)?;
     let missing =
         format!("this workspace lacks the whole answer: run {MAKE} upgrade DIR=... in a clone");
-    let solved = solutions.crates.iter().find(|solved| solved.name == name).ok_or(missing)?;
-    let own = replace_sources(root(), solved).map_err(|error| {
-        format!("cannot replace {name}/src: {error}; your files are there, or else in {OWN_CODE}")
-    })?;
+    let solved = solutions
+        .crates
+        .iter()
+        .find(|solved| solved.name == name)
+        .ok_or(missing)
+        .map_err(Error::usage)?;
+    let own = replace_sources(root(), solved)
+        .map_err(|error| {
+            format!(
+                "cannot replace {name}/src: {error}; your files are there, or else in {OWN_CODE}"
+            )
+        })
+        .map_err(Error::usage)?;
     // Without rustfmt, some lines only look worse.
     let mut format = cargo();
     format.args(["fmt", "--package", name]).current_dir(root());
     let _ = format.stdout(Stdio::null()).stderr(Stdio::null()).status();
     let folder = kept_runs::folder()?;
     for part in &solved.parts {
-        let part = part_named(course, part)?;
+        let part = part_named(course, part).map_err(Error::usage)?;
         Progress::forget_part(&folder, part, played_for(course, part));
     }
     let parts = solved.parts.join(", ");

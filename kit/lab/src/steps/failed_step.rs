@@ -1,13 +1,12 @@
 //! Finds the earliest step whose unit test fails, for commands that have run graded tests.
 
 use super::{test_prefix, with_tasks};
-use crate::exit::{CommandError, Exit};
 use crate::run::artifacts::Artifacts;
 use crate::run::interrupt::Interrupt;
 use crate::run::unit_tests::{FailedStep, UnitFailure, UnitTests};
 use crate::select::parts_of;
 use crate::tasks::{Task, open};
-use course::{Part, edition, root};
+use course::{Exit, Part, Result, edition, root};
 use serde::{Deserialize, Serialize};
 
 /// The result of the step tests of one crate.
@@ -32,7 +31,7 @@ pub fn test_steps(
     last: &Part,
     interrupt: &Interrupt,
     artifacts: &Artifacts,
-) -> Result<TestedSteps, CommandError> {
+) -> Result<TestedSteps> {
     let mut tested = TestedSteps::default();
     let earlier = parts_of(&edition().course).take_while(|part| part.name != last.name);
     let mut parts: Vec<&Part> = earlier.chain([last]).collect();

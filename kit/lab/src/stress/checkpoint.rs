@@ -1,12 +1,11 @@
 //! The file in `target/lab` that holds the results of `lab stress` so far, for `--resume`.
 
 use crate::arguments::StressArguments;
-use crate::exit::CommandError;
 use crate::report::json_file::JsonFile;
 use crate::run::artifacts::cannot_write;
 use crate::run::results::{Results, RunSetup};
 use crate::sources::code_version;
-use course::{MEMORY_MIB, Mode, RunShare, TIME_LIMIT_SECONDS, TestRequest, root, version};
+use course::{MEMORY_MIB, Mode, Result, RunShare, TIME_LIMIT_SECONDS, TestRequest, root, version};
 use std::ffi::OsString;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -83,7 +82,7 @@ impl Checkpoint {
 }
 
 /// Describes what the runs test, so that only runs of the same setup are resumed or merged.
-pub fn setup(arguments: &StressArguments) -> Result<RunSetup, CommandError> {
+pub fn setup(arguments: &StressArguments) -> Result<RunSetup> {
     let workspace = root();
     Ok(RunSetup {
         asked: arguments.tests.selectors.clone(),

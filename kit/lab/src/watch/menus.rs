@@ -4,13 +4,13 @@ use super::parts::{self, Choice};
 use super::program::Purpose;
 use super::screen::{self, Screen};
 use super::{Watch, films};
-use crate::exit::CommandError;
 use crate::language::say;
+use course::Result;
 use std::slice::from_ref;
 
 impl Watch<'_> {
     /// Shows the list of parts until the learner chooses one, or returns.
-    pub(super) fn choose_part(&mut self, screen: &Screen) -> Result<(), CommandError> {
+    pub(super) fn choose_part(&mut self, screen: &Screen) -> Result<()> {
         self.stop()?;
         let mut message = String::new();
         loop {
@@ -31,7 +31,7 @@ impl Watch<'_> {
         }
     }
 
-    pub(super) fn choose_film(&mut self, screen: &Screen) -> Result<(), CommandError> {
+    pub(super) fn choose_film(&mut self, screen: &Screen) -> Result<()> {
         let part = self.part();
         let films = films::of(self.course, &part);
         if films.is_empty() {

@@ -1,6 +1,5 @@
 //! The list of parts, in which the learner goes to another part, or takes a crate's answers.
 
-use crate::exit::CommandError;
 use crate::kept_runs;
 use crate::language::say;
 use crate::look::Look;
@@ -9,7 +8,7 @@ use crate::progress::Progress;
 use crate::select::{part_named, parts_of};
 use crate::solution::{self, take_crate};
 use crate::tasks::{Task, open};
-use course::{Course, Part, root, student_crates};
+use course::{Course, Error, Part, Result, root, student_crates};
 
 /// What the learner has typed below the list.
 pub enum Choice<'c> {
@@ -74,16 +73,16 @@ fn state_of(course: &Course, part: &Part, progress: &Progress, open: &[Task]) ->
     }
 }
 
-pub fn choose<'c>(course: &'c Course, word: &str) -> Result<Choice<'c>, CommandError> {
+pub fn choose<'c>(course: &'c Course, word: &str) -> Result<Choice<'c>> {
     if solution::is_available() && student_crates().contains(&word) {
         return take_crate(course, word).map(Choice::Taken);
     }
-    Ok(Choice::Part(part_named(course, &word.to_uppercase())?))
+    Ok(Choice::Part(part_named(course, &word.to_uppercase()).map_err(Error::usage)?))
 }
 
 /// Makes this the part at which all commands resume. Returns false if it is done, because they
 /// would then go on to the next one.
-pub fn go_to(course: &Course, part: &Part) -> Result<bool, CommandError> {
+pub fn go_to(course: &Course, part: &Part) -> Result<bool> {
     let position = Position::stored(course, part, &Progress::kept(), &open(root()));
     let is_open = position.need != Need::Nothing;
     Progress::set_part(&kept_runs::folder()?, part, is_open);

@@ -2,7 +2,6 @@
 //! needs work. After the last step, it runs all graded tests, and takes the second look.
 
 use crate::arguments::TestArguments;
-use crate::exit::{CommandError, Exit};
 use crate::language::say;
 use crate::next::{next, step_of_test};
 use crate::position::{Need, Position, current_part, failed_test, need_in};
@@ -14,12 +13,12 @@ use crate::select::{part_named, played_for};
 use crate::session::selected;
 use crate::tasks::open;
 use crate::test::test;
-use course::{CauseId, Course, Mode, Part, Seeds, Simulation, root};
+use course::{CauseId, Course, Error, Exit, Mode, Part, Result, Seeds, Simulation, root};
 
-pub fn round(course: &Course, common: &TestArguments) -> Result<Exit, CommandError> {
+pub fn round(course: &Course, common: &TestArguments) -> Result<Exit> {
     let named = common.part.as_deref();
     let part = match named {
-        Some(word) => part_named(course, word)?,
+        Some(word) => part_named(course, word).map_err(Error::usage)?,
         None => current_part(course),
     };
     let mut position = Position::find(course, part)?;
@@ -91,7 +90,7 @@ fn is_ready_for_tests(position: &Position) -> bool {
 
 /// Repeats the runs that have failed, because new seeds would hide a rare bug. Then simulates the
 /// graded tests and the learner's scenarios.
-fn run_tests(course: &Course, part: &Part, common: &TestArguments) -> Result<Exit, CommandError> {
+fn run_tests(course: &Course, part: &Part, common: &TestArguments) -> Result<Exit> {
     let progress = Progress::kept();
     let Part { name, title, .. } = part;
     print(&say!("{name}  {title}: testing\n", "{name}  {title}：正在测试\n"));
@@ -116,7 +115,7 @@ fn run_test_of_step(
     part: &Part,
     test: &str,
     common: &TestArguments,
-) -> Result<Exit, CommandError> {
+) -> Result<Exit> {
     let Part { name, title, .. } = part;
     print(&say!(
         "{name}  {title}: testing a step with {test}\n",
@@ -129,12 +128,7 @@ fn run_test_of_step(
 }
 
 /// Repeats a failed run. One without a seed has run on real threads.
-fn repeat(
-    course: &Course,
-    common: &TestArguments,
-    test: &str,
-    seed: Option<u64>,
-) -> Result<Exit, CommandError> {
+fn repeat(course: &Course, common: &TestArguments, test: &str, seed: Option<u64>) -> Result<Exit> {
     let mode = if seed.is_some() { Mode::Sim } else { Mode::Os };
     run(course, common, test, mode, seed)
 }
@@ -145,7 +139,7 @@ fn run(
     name: &str,
     mode: Mode,
     seed: Option<u64>,
-) -> Result<Exit, CommandError> {
+) -> Result<Exit> {
     test(course, &arguments_for(common, name, mode, seed), &[])
 }
 

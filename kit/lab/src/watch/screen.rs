@@ -1,8 +1,7 @@
 //! The watch's terminal: its keys, its signals, and its text.
 
-use crate::exit::CommandError;
 use crate::report::terminal::{self, KeyReader};
-use course::MAKE;
+use course::{Error, MAKE, Result};
 use labos::signal::{self, SIGHUP, SIGINT, SIGTERM};
 use std::io::{self, Write};
 use std::sync::Arc;
@@ -36,11 +35,11 @@ pub struct Screen {
 }
 
 impl Screen {
-    pub fn open() -> Result<Screen, CommandError> {
+    pub fn open() -> Result<Screen> {
         let no_keys = course::translated(&format!(
             "lab watch needs a terminal; {MAKE} test-2A MODE=sim runs the tests once"
         ));
-        let keys = KeyReader::begin().ok_or(no_keys)?;
+        let keys = KeyReader::begin().ok_or(no_keys).map_err(Error::usage)?;
         let signal = Arc::new(AtomicI32::new(0));
         let noted = Arc::clone(&signal);
         signal::watch(&[SIGINT, SIGTERM, SIGHUP], move |signal| {

@@ -1,11 +1,11 @@
 //! A small tree, and a newer handout for it.
 
-use course::RELEASE;
+use course::{Error, Exit, RELEASE, Result};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use tempfile::TempDir;
-use upgrade::{Error, Handout, Record, Style, Tree};
+use upgrade::{Handout, Record, Style, Tree};
 
 pub const RAFT: &str = "raft/src/lib.rs";
 pub const RSM: &str = "rsm/src/lib.rs";
@@ -148,7 +148,7 @@ impl Bench {
     }
 
     /// Takes the handout's present files for its originals, and upgrades the tree.
-    pub fn try_upgrade(&self, is_forced: bool) -> Result<String, Error> {
+    pub fn try_upgrade(&self, is_forced: bool) -> Result<String> {
         self.handout.record(|_| {});
         upgrade::upgrade(&self.tree.0, is_forced, |_| Handout::read(&self.handout.0))
     }
@@ -168,7 +168,9 @@ impl Bench {
     pub fn refuses(&self, expected: &[&str]) {
         let before = self.tree.files();
         let result = self.try_upgrade(false);
-        let Err(Error::Refused(why)) = result else { panic!("it is not refused: {result:?}") };
+        let Err(Error { exit: Exit::Usage, message: why }) = result else {
+            panic!("it is not refused: {result:?}")
+        };
         for text in expected {
             assert!(why.contains(text), "the refusal lacks {text:?}:\n{why}");
         }

@@ -1,9 +1,9 @@
 //! The next run finishes an upgrade that was interrupted, or starts it again.
 
 use crate::bench::{Bench, PAGE, RAFT};
+use course::{Error, Exit};
 use std::fs;
 use std::os::unix::fs::symlink;
-use upgrade::Error;
 
 #[test]
 fn the_remains_of_an_upgrade_that_has_not_begun_are_removed() {
@@ -36,7 +36,7 @@ fn the_second_run_names_all_edited_files_and_copies_a_later_edit() {
     // The first run stops after it has begun, because it cannot put its copies here.
     bench.tree.write(".before-upgrade/.gitignore", "*\n");
     symlink("nowhere", bench.tree.0.join(".before-upgrade/1")).expect("writable");
-    assert!(matches!(bench.try_upgrade(false), Err(Error::Failed(_))));
+    assert!(matches!(bench.try_upgrade(false), Err(Error { exit: Exit::KitFault, .. })));
     bench.tree.remove(".before-upgrade/1");
     // A kill could have come after these files.
     for path in ["Makefile", "raft/src/given.rs"] {

@@ -1,7 +1,8 @@
 //! The same upgrade, wherever the tree is and however it gets its dependencies.
 
 use crate::bench::{Bench, Folder, PAGE, PART_2A, RAFT};
-use upgrade::{Error, Vendor};
+use course::{Error, Exit};
+use upgrade::Vendor;
 
 const CONFIGURATION: &str = Vendor::CONFIGURATION;
 
@@ -91,7 +92,9 @@ fn a_failure_of_cargo_is_not_the_owners() {
     bench.tree.remove("vendor/copied/.github/ci.yml");
     let before = bench.tree.files();
     let result = bench.try_upgrade(false);
-    let Err(Error::Failed(why)) = result else { panic!("it has not failed: {result:?}") };
+    let Err(Error { exit: Exit::KitFault, message: why }) = result else {
+        panic!("it has not failed: {result:?}")
+    };
     assert!(why.contains("not because of your code") && why.contains("checksum"), "{why}");
     assert!(bench.tree.files() == before, "a file has changed");
 }

@@ -1,9 +1,9 @@
 //! An upgrade does not make a tree older, or take its course away.
 
 use crate::bench::{Bench, PAGE, RAFT, TABLE};
-use course::Solutions;
+use course::{Error, Exit, Result, Solutions};
 use std::os::unix::fs::symlink;
-use upgrade::{Error, Handout, Style};
+use upgrade::{Handout, Style};
 
 const OWN_PAGE: &str = "docs/our-rules.md";
 const LOSSES: [&str; 2] = [
@@ -36,7 +36,7 @@ fn a_course_may_change_its_own_pages_and_points() {
     of_a_course(Some("ours")).upgrade(&LOSSES);
 }
 
-fn upgrade_from_clone(bench: &Bench) -> Result<String, Error> {
+fn upgrade_from_clone(bench: &Bench) -> Result<String> {
     bench.handout.record(|_| {});
     upgrade::upgrade(&bench.tree.0, false, |_| {
         let mut handout = Handout::read(&bench.handout.0)?;
@@ -61,7 +61,9 @@ fn a_clone_of_another_origin_must_not_change_a_page_but_a_handout_may() {
     bench.tree.record(|record| record.origin = Some("theirs".into()));
     let of_clone = upgrade_from_clone(&bench);
     let loss = "raft.md: the newer version has a different text";
-    assert!(matches!(of_clone, Err(Error::Refused(why)) if why.contains(loss)));
+    assert!(
+        matches!(of_clone, Err(Error { exit: Exit::Usage, message: why }) if why.contains(loss))
+    );
     bench.upgrade(&["saved a copy of every file that it replaced"]);
     assert!(bench.tree.text(&format!(".before-upgrade/1/{PAGE}")).ends_with("ours\n"));
 }
@@ -99,7 +101,9 @@ fn a_tree_in_which_someone_has_worked_is_not_a_handout() {
     let bench = Bench::new();
     bench.tree.append(RAFT, "// mine\n");
     let read = Handout::read(&bench.tree.0).map(drop);
-    assert!(matches!(read, Err(Error::Refused(why)) if why.contains("lib.rs was changed")));
+    assert!(
+        matches!(read, Err(Error { exit: Exit::Usage, message: why }) if why.contains("lib.rs was changed"))
+    );
 }
 
 #[test]

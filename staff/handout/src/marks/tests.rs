@@ -2,10 +2,11 @@
 
 use super::*;
 use crate::sample::{course, nothing, through};
+use course::Result;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
-fn filter(text: &str, through: &Through) -> Result<String, String> {
+fn filter(text: &str, through: &Through) -> Result<String> {
     MarkedSource::read(text, through).map(|source| source.handed_out(through, &BTreeSet::new()))
 }
 
@@ -144,7 +145,11 @@ fn a_wrong_mark_is_refused_with_its_line() {
         ("a\n// FROM 2A here\nb\n", 2, &unknown("2A here")),
     ] {
         // A wrong mark is refused even if everything is filled in.
-        assert_eq!(filter(text, &through("3A")), Err(format!("{line}: {problem}")), "{text}");
+        assert_eq!(
+            filter(text, &through("3A")),
+            Err(format!("{line}: {problem}").into()),
+            "{text}"
+        );
     }
 }
 

@@ -8,6 +8,7 @@
 //! // ---- FILE, assumes: NAME, NAME              given items that older trees lack
 //! ```
 
+use course::Result;
 const HEADING: &str = "// ---- ";
 
 #[derive(Debug, PartialEq)]
@@ -30,7 +31,7 @@ pub(super) enum Contents<'t> {
     Assumes(Vec<&'t str>),
 }
 
-pub(super) fn read(text: &str) -> Result<StoredAnswer<'_>, String> {
+pub(super) fn read(text: &str) -> Result<StoredAnswer<'_>> {
     let lines: Vec<&str> = text.lines().collect();
     let first = lines.iter().position(|line| line.starts_with(HEADING)).unwrap_or(lines.len());
     let (head, rest) = lines.split_at(first);
@@ -43,7 +44,7 @@ pub(super) fn read(text: &str) -> Result<StoredAnswer<'_>, String> {
     Ok(StoredAnswer { why: why.join(" "), sections: sections.collect::<Result<_, _>>()? })
 }
 
-fn section<'t>(lines: &[&'t str]) -> Result<Section<'t>, String> {
+fn section<'t>(lines: &[&'t str]) -> Result<Section<'t>> {
     let heading = lines[0][HEADING.len()..].trim_end();
     let code = lines[1..].join("\n").trim_matches('\n').to_owned();
     let (file, how) = heading.split_once(", ").unwrap_or((heading, ""));
@@ -63,7 +64,8 @@ fn section<'t>(lines: &[&'t str]) -> Result<Section<'t>, String> {
         return Err(format!(
             "cannot read the section {heading:?}: after the file, write `at the task in NAME` \
              above code, or `from the reference: NAMES` or `assumes: NAMES` without code"
-        ));
+        )
+        .into());
     };
     Ok(Section { file, contents })
 }
@@ -112,9 +114,9 @@ mod tests {
 
     #[test]
     fn code_that_would_be_dropped_is_refused() {
-        assert!(read("fn a() {}\n").unwrap_err().contains("is in no section"));
+        assert!(read("fn a() {}\n").unwrap_err().message.contains("is in no section"));
         for text in ["// ---- a.rs, assumes: A\nfn a() {}\n", "// ---- a.rs, assume: A\n"] {
-            assert!(read(text).unwrap_err().starts_with("cannot read the section"));
+            assert!(read(text).unwrap_err().message.starts_with("cannot read the section"));
         }
     }
 }

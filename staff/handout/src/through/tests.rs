@@ -25,7 +25,7 @@ fn a_word_that_is_no_part_is_refused_with_those_that_are() {
     for word in ["9Z", "2", "", "2A ", "beyond-2A"] {
         let parts = "2A, 2B, 2C, 2D, 3R, 3A, 3B, 4A, 4B, 5A, 1A";
         let expected = format!("there is no part {word:?}; the parts are {parts}");
-        assert_eq!(Through::part(&course, word), Err(expected));
+        assert_eq!(Through::part(&course, word), Err(expected.into()));
     }
 }
 

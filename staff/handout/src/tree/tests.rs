@@ -3,7 +3,7 @@
 use super::*;
 use crate::files::root;
 use crate::sample::{Folder, nothing};
-use course::Course;
+use course::{Course, Result};
 
 /// Creates a small workspace. `vote` is the text of `raft/src/vote.rs`.
 fn workspace(vote: &str) -> Folder {
@@ -14,7 +14,7 @@ fn workspace(vote: &str) -> Folder {
     workspace
 }
 
-fn handout(workspace: &Folder) -> Result<Tree, String> {
+fn handout(workspace: &Folder) -> Result<Tree> {
     tree(&workspace.at(""), &nothing())
 }
 
@@ -164,7 +164,7 @@ fn a_wrong_mark_or_one_out_of_place_is_told_with_its_place() {
     ] {
         let workspace = workspace(MARKED);
         workspace.write(path, text);
-        assert_eq!(handout(&workspace), Err(format!("{path}:{line}: {problem}")));
+        assert_eq!(handout(&workspace), Err(format!("{path}:{line}: {problem}").into()));
     }
     let workspace = workspace(MARKED);
     workspace
@@ -175,7 +175,7 @@ fn a_wrong_mark_or_one_out_of_place_is_told_with_its_place() {
 #[test]
 fn a_tree_without_tasks_is_no_reference() {
     let told = handout(&workspace("fn vote() {}\n")).expect_err("nothing to find");
-    assert!(told.contains("is this a handout already?"), "{told}");
+    assert!(told.message.contains("is this a handout already?"), "{told}");
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! A tree that the program has made.
 
-use course::Make;
+use course::{Make, Result};
 use handout::files::{files_below, write_file};
 use handout::tree::{self, Tree};
 use std::path::{Path, PathBuf};
@@ -25,7 +25,7 @@ impl Bench {
     }
 
     /// Returns the output, or the errors. Git has no identity, and no build is copied.
-    pub fn make(&self, target: &str, settings: &[(&str, &str)]) -> Result<String, String> {
+    pub fn make(&self, target: &str, settings: &[(&str, &str)]) -> Result<String> {
         let mut program = Command::new(env!("CARGO_BIN_EXE_handout"));
         Make::clear(program.args(["make", target, "DIR"]).env_remove("CARGO_PKG_NAME"));
         program.args(settings.iter().map(|(name, _)| name));
@@ -33,7 +33,11 @@ impl Bench {
         program.env("DIR", self.at("")).envs(settings.iter().copied());
         let output = program.output().expect("the program starts");
         let text = |bytes| String::from_utf8_lossy(bytes).into_owned();
-        if output.status.success() { Ok(text(&output.stdout)) } else { Err(text(&output.stderr)) }
+        if output.status.success() {
+            Ok(text(&output.stdout))
+        } else {
+            Err(text(&output.stderr).into())
+        }
     }
 
     /// Leaves out Git's index, which even `git status` may rewrite, depending on the files' times.
@@ -54,7 +58,7 @@ impl Bench {
     pub fn refuses(&self, target: &str, settings: &[(&str, &str)], why: &str) {
         let before = self.files();
         let said = self.make(target, settings).expect_err("it is refused");
-        assert!(said.contains(why), "{said}");
+        assert!(said.message.contains(why), "{said}");
         let after = self.files();
         let mut paths = before.keys().chain(after.keys());
         let changed = paths.find(|path| before.get(*path) != after.get(*path));

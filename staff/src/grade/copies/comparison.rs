@@ -4,7 +4,7 @@
 use crate::grade::copies::public_code::{MIN_SOLVED_TOKENS, PublicCode};
 use crate::grade::students::rows::Work;
 use crate::work_tree::remove;
-use course::{Course, Part};
+use course::{Course, Part, Result};
 use handout::files::write_file;
 use handout::through::Through;
 use handout::tree::Tree;
@@ -24,7 +24,7 @@ pub(crate) fn prepare(
     parts: &[&Part],
     handed_out: &Through,
     out: &Path,
-) -> Result<Vec<String>, String> {
+) -> Result<Vec<String>> {
     let folder = out.join(FOLDER);
     let crates: BTreeSet<&str> = parts.iter().flat_map(|part| part.student_crates()).collect();
     let mut public = None;
@@ -57,7 +57,7 @@ pub(crate) fn prepare(
 }
 
 /// Replaces these crates in a folder. Those of earlier deadlines stay.
-fn export(folder: &Path, crates: &BTreeSet<&str>, sources: &Tree) -> Result<(), String> {
+fn export(folder: &Path, crates: &BTreeSet<&str>, sources: &Tree) -> Result<()> {
     for name in crates {
         remove(&folder.join(name))?;
         let mut files = sources.iter().filter(|(path, _)| path.starts_with(name));

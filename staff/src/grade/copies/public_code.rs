@@ -5,7 +5,7 @@
 //! in the same words as we do, so such files must together have much code that was not handed out.
 
 use crate::grade::copies::fingerprint::{Fingerprint, hash_of};
-use course::Course;
+use course::{Course, Result};
 use handout::files::root;
 use handout::paste::paste_answer;
 use handout::solutions::{self, Sources};
@@ -40,7 +40,7 @@ struct PublicFile {
 
 impl PublicCode {
     /// Collects the reference after each part, and the answers after each step.
-    pub fn collect(course: &Course, handed_out: &Through) -> Result<PublicCode, String> {
+    pub fn collect(course: &Course, handed_out: &Through) -> Result<PublicCode> {
         let marked = solutions::marked_sources()?;
         let given = solutions::sources(&marked, handed_out)?;
         let marks = marked.values().flat_map(|text| marks_in(text)).map(String::from).collect();

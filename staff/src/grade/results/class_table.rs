@@ -4,8 +4,7 @@ use crate::grade::results::corrections::Corrections;
 use crate::grade::results::sheet::{Grade, NO_UPLOAD, PartGrade};
 use crate::grade::spreadsheet::Table;
 use crate::grade::uploads::files::name_without_archive_ending;
-use course::Course;
-use course::format_points;
+use course::{Course, Result, format_points};
 
 type Detail = fn(&Grade, &PartGrade) -> Option<String>;
 
@@ -25,7 +24,7 @@ pub(crate) fn to_csv(
     course: &Course,
     grades: &[Grade],
     corrections: &Corrections,
-) -> Result<String, String> {
+) -> Result<String> {
     let first_of = |name: &str| grades.iter().find_map(|grade| grade.part(name));
     let parts: Vec<&PartGrade> = course.parts.iter().filter_map(|it| first_of(&it.name)).collect();
     let table = Table { headings: vec![], rows: vec![vec![]; grades.len()], separator: b',' };

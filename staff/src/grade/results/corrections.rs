@@ -6,7 +6,7 @@ use crate::grade::results::sheet::{Corrected, Grade, PartGrade};
 use crate::grade::rules::our_name;
 use crate::grade::spreadsheet::{Table, cell, is_blank, number};
 use crate::grade::students::rows::{Row, RowFinder};
-use course::{Course, Part};
+use course::{Course, Part, Result};
 use std::collections::BTreeMap;
 use std::path::Path;
 
@@ -34,7 +34,7 @@ struct Correction {
 
 impl Corrections {
     /// Reads the file in the folder of the grades, if there is one.
-    pub(crate) fn read(out: &Path, course: &Course, rows: &[Row]) -> Result<Corrections, String> {
+    pub(crate) fn read(out: &Path, course: &Course, rows: &[Row]) -> Result<Corrections> {
         let file = out.join(CORRECTIONS_FILE);
         let mut corrections = Corrections::default();
         if file.symlink_metadata().is_err() {
@@ -43,7 +43,7 @@ impl Corrections {
         let table = Table::read(&file)?;
         let columns = HEADINGS.map(|heading| table.column(&[heading]));
         if columns[0].is_none() && !table.headings.is_empty() {
-            return Err(format!("{} must begin with {}", file.display(), HEADINGS.join(",")));
+            return Err(format!("{} must begin with {}", file.display(), HEADINGS.join(",")).into());
         }
         let finder = RowFinder::new(rows);
         for row in table.rows.iter().filter(|row| !is_blank(row)) {
@@ -53,31 +53,32 @@ impl Corrections {
         Ok(corrections)
     }
 
-    fn add(&mut self, cells: [&str; 5], course: &Course, rows: &RowFinder) -> Result<(), String> {
+    fn add(&mut self, cells: [&str; 5], course: &Course, rows: &RowFinder) -> Result<()> {
         let [student, part, points, change, reason] = cells;
         let row = rows.find(student)?;
         if !row.is_called(student) {
             self.loose_matches.push(format!("{student} goes to {}", row.name));
         }
         let [part] = course.parts_named(&our_name(part, course))[..] else {
-            return Err(format!("{part:?} is not one part: name one as grades.csv does"));
+            return Err(format!("{part:?} is not one part: name one as grades.csv does").into());
         };
         if reason.is_empty() {
-            return Err(String::from("the column `reason` is empty: say why the points change"));
+            return Err("the column `reason` is empty: say why the points change".into());
         }
         let of_row = self.by_row.entry(row.name.clone()).or_default();
         let correction = of_row.entry(part.name.clone()).or_default();
         correction.reasons.push(reason.to_owned());
         match (number(points), number(change)) {
             (Some(_), _) if correction.points.is_some() => {
-                return Err(String::from("an earlier line sets these points too: remove one"));
+                return Err("an earlier line sets these points too: remove one".into());
             }
             (Some(points @ 0.0..), _) if change.is_empty() => correction.points = Some(points),
             (_, Some(change)) if points.is_empty() => correction.change += change,
             _ => {
                 return Err(String::from(
                     "set either `points`, such as 30, or `change`, such as -10",
-                ));
+                )
+                .into());
             }
         }
         Ok(())

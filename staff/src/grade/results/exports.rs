@@ -3,8 +3,7 @@
 
 use crate::grade::results::sheet::Grade;
 use crate::grade::spreadsheet::number;
-use course::format_points;
-use course::{DEFAULT_EDITION, Part};
+use course::{DEFAULT_EDITION, Part, Result, format_points};
 use handout::files::replace_file;
 use labos::shell::quoted;
 use serde::{Deserialize, Serialize};
@@ -83,7 +82,7 @@ impl Exports {
         written.cloned().chain(last.map(format_points)).collect()
     }
 
-    pub(crate) fn save(mut self, out: &Path) -> Result<(), String> {
+    pub(crate) fn save(mut self, out: &Path) -> Result<()> {
         self.version = FORMAT_VERSION;
         let text = serde_json::to_string(&self).map_err(|error| error.to_string())?;
         replace_file(&out.join(FILE), text)

@@ -3,8 +3,8 @@
 use crate::grade::notice_of_list;
 use crate::grade::results::sheet::{Grade, PartGrade};
 use crate::grade::uploads::origin::Origin;
-use course::format_points;
-use handout::files::{about, replace_file};
+use course::{Result, about, format_points};
+use handout::files::replace_file;
 use serde::{Deserialize, Serialize};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -30,7 +30,7 @@ struct SavedPoints {
 }
 
 impl Baseline {
-    pub(crate) fn begin(out: &Path, grades: &[Grade]) -> Result<Baseline, String> {
+    pub(crate) fn begin(out: &Path, grades: &[Grade]) -> Result<Baseline> {
         let file = out.join(FILE);
         let left = fs::read(&file).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
         let mut saved: Vec<SavedPoints> = left.unwrap_or_default();

@@ -2,7 +2,7 @@
 //! results that Gradescope expects.
 
 use crate::grade::results::sheet::{Grade, PartGrade, TestGrade};
-use course::format_points;
+use course::{Result, format_points};
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 use serde_json::{Value, json};
 use std::fmt::Write;
@@ -88,7 +88,7 @@ fn reason_line(score: Option<f64>, reason: &str) -> String {
 }
 
 /// JUnit XML, with a suite for each part.
-pub(crate) fn to_junit(grade: &Grade) -> Result<String, String> {
+pub(crate) fn to_junit(grade: &Grade) -> Result<String> {
     let mut report = Report::new(grade.name.clone());
     for part in &grade.parts {
         let mut suite = TestSuite::new(part.part.clone());
@@ -112,7 +112,7 @@ pub(crate) fn to_junit(grade: &Grade) -> Result<String, String> {
         }
         report.add_test_suite(suite);
     }
-    report.to_string().map_err(|error| error.to_string())
+    Ok(report.to_string().map_err(|error| error.to_string())?)
 }
 
 /// `results.json` of a Gradescope autograder. If the points are unknown, it has no score. The

@@ -7,8 +7,7 @@ use crate::grade::results::comparison::FilledCell;
 use crate::grade::spreadsheet::{BYTE_ORDER_MARK, Table, number};
 use crate::grade::students::roster::{POINTS_POSSIBLE, Roster};
 use crate::grade::uploads::upload_names::{Service, is_number};
-use course::Part;
-use course::format_points;
+use course::{Part, Result, format_points};
 use std::collections::BTreeSet;
 
 pub(crate) const GRADEBOOK_FILE: &str = "gradebook.csv";
@@ -37,7 +36,7 @@ impl<'g> Gradebook<'g> {
         roster: &'g Roster,
         parts: &[&'g Part],
         heading: Option<&str>,
-    ) -> Result<Gradebook<'g>, String> {
+    ) -> Result<Gradebook<'g>> {
         let deliberate = guard::deliberate_heading(heading.unwrap_or_default(), parts)?;
         let is_deliberate = deliberate.is_some();
         let heading = deliberate.or(heading);
@@ -66,14 +65,16 @@ impl<'g> Gradebook<'g> {
                     "the roster has no column for an assignment: publish the assignment in Canvas, \
                      and export the gradebook again. If you made this table yourself, call its \
                      first column `name`",
-                ));
+                )
+                .into());
             }
             _ => {
                 let headings: Vec<&String> = open.iter().map(|it| &table.headings[*it]).collect();
                 return Err(format!(
                     "the roster's column for the points is not clear: set COLUMN to one of \
                      {headings:?}"
-                ));
+                )
+                .into());
             }
         };
         let columns = vec![Column { position, parts: parts.to_vec() }];
@@ -129,7 +130,7 @@ impl<'g> Gradebook<'g> {
 
     /// Returns the file. An import writes every cell, and would undo what has changed since the
     /// export. So the file has no other grades, and for a service no row without new points.
-    pub(crate) fn filled(&self, cells: &[FilledCell]) -> Result<String, String> {
+    pub(crate) fn filled(&self, cells: &[FilledCell]) -> Result<String> {
         let mut table = self.table.clone();
         let is_plain = !self.is_of_service();
         if !is_plain {

@@ -3,8 +3,9 @@
 //! edited, is kept as a numbered copy: `grades.csv.~1~`.
 
 use crate::grade::results::corrections::CORRECTIONS_FILE;
+use course::{Result, about};
 use flate2::Crc;
-use handout::files::{about, replace_file};
+use handout::files::replace_file;
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::ErrorKind;
@@ -33,7 +34,7 @@ impl OwnFiles {
         self.written.remove(name);
     }
 
-    pub(crate) fn write(&mut self, name: &str, text: impl AsRef<[u8]>) -> Result<(), String> {
+    pub(crate) fn write(&mut self, name: &str, text: impl AsRef<[u8]>) -> Result<()> {
         let text = text.as_ref();
         let file = self.folder.join(name);
         let present = match fs::read(&file) {
@@ -56,7 +57,7 @@ impl OwnFiles {
     }
 
     /// Renames a file that must no longer be used, if it exists. Returns its new path.
-    pub(crate) fn set_aside(&self, name: &str) -> Result<Option<PathBuf>, String> {
+    pub(crate) fn set_aside(&self, name: &str) -> Result<Option<PathBuf>> {
         let file = self.folder.join(name);
         let copy = self.free_copy(name);
         match fs::rename(&file, &copy) {

@@ -3,7 +3,7 @@
 use crate::grade::results::formats;
 use crate::grade::results::own_files::OwnFiles;
 use crate::grade::results::sheet::Grade;
-use course::DEFAULT_EDITION;
+use course::{DEFAULT_EDITION, Result};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fs;
@@ -16,20 +16,20 @@ pub(crate) const TABLE_FILE: &str = "grades.csv";
 const FORMAT_VERSION: u32 = 1;
 
 /// Reads a saved grade. The error continues a sentence that begins with the file's name.
-pub(crate) fn load_grade(folder: &Path) -> Result<Grade, String> {
+pub(crate) fn load_grade(folder: &Path) -> Result<Grade> {
     let json = read_json(folder)?;
     match json.get("version").filter(|version| **version != FORMAT_VERSION) {
         Some(version) => {
-            Err(format!("has version {version}, but this kit reads only {FORMAT_VERSION}"))
+            Err(format!("has version {version}, but this kit reads only {FORMAT_VERSION}").into())
         }
-        None => serde_json::from_value(json).map_err(damaged),
+        None => Ok(serde_json::from_value(json).map_err(damaged)?),
     }
 }
 
-fn read_json(folder: &Path) -> Result<Value, String> {
+fn read_json(folder: &Path) -> Result<Value> {
     let text =
         fs::read(folder.join("grade.json")).map_err(|it| format!("cannot be read ({it})"))?;
-    serde_json::from_slice(&text).map_err(damaged)
+    Ok(serde_json::from_slice(&text).map_err(damaged)?)
 }
 
 fn damaged(error: serde_json::Error) -> String {
@@ -37,7 +37,7 @@ fn damaged(error: serde_json::Error) -> String {
 }
 
 /// Refuses a folder with grades of another edition, whose parts have the same names as ours.
-pub(crate) fn check_edition(out: &Path) -> Result<(), String> {
+pub(crate) fn check_edition(out: &Path) -> Result<()> {
     let ours = course::edition().name();
     for name in saved_names(out) {
         let Ok(json) = read_json(&out.join(&name)) else { continue };
@@ -47,7 +47,8 @@ pub(crate) fn check_edition(out: &Path) -> Result<(), String> {
                 format!("{} has a grade of the edition {edition}", out.join(name).display());
             return Err(format!(
                 "{found}, not {ours}: grade with EDITION={edition}, or name another OUT"
-            ));
+            )
+            .into());
         }
     }
     Ok(())
@@ -69,7 +70,7 @@ fn saved_names(out: &Path) -> Vec<String> {
 pub(crate) fn load_all(out: &Path) -> Vec<Grade> {
     let load = |name: String| match load_grade(&out.join(&name)) {
         Ok(grade) => Grade { name, ..grade },
-        Err(why) => unreadable_grade(&name, &why),
+        Err(why) => unreadable_grade(&name, &why.message),
     };
     saved_names(out).into_iter().map(load).collect()
 }
@@ -88,11 +89,7 @@ fn unreadable_grade(name: &str, why: &str) -> Grade {
 /// Writes the files of a student, and returns the copies of files that were in the way. `whole`
 /// includes the parts of earlier commands. The files for Gradescope and similar services contain
 /// only the `latest` parts, because each belongs to one assignment.
-pub(crate) fn save_grade(
-    folder: &Path,
-    latest: &Grade,
-    whole: &Grade,
-) -> Result<Vec<PathBuf>, String> {
+pub(crate) fn save_grade(folder: &Path, latest: &Grade, whole: &Grade) -> Result<Vec<PathBuf>> {
     let pretty = |value: &Value| format!("{value:#}\n");
     let mut files = OwnFiles::in_folder(folder);
     if load_grade(folder).is_err() {
@@ -169,7 +166,7 @@ mod tests {
         assert_eq!(check_edition(&folder.at("")), Ok(()));
         folder.write("kim/grade.json", "{\"version\": 1, \"edition\": \"2026\"}");
         let error = check_edition(&folder.at("")).expect_err("the editions differ");
-        assert!(error.contains("kim has a grade of the edition 2026, not 2023"), "{error}");
+        assert!(error.message.contains("kim has a grade of the edition 2026, not 2023"), "{error}");
     }
 
     #[test]

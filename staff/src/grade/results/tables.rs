@@ -16,7 +16,7 @@ use crate::grade::rules::GradingRules;
 use crate::grade::shown;
 use crate::grade::spreadsheet::BYTE_ORDER_MARK;
 use crate::grade::students::rows::Row;
-use course::{Course, Part};
+use course::{Course, Part, Result};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
@@ -48,7 +48,7 @@ pub(crate) struct Written {
 
 impl Tables<'_> {
     /// `before` has the grades as this command found them, and `graded` as its tests left them.
-    pub(crate) fn write(&self, before: &[Grade], graded: &[Grade]) -> Result<Written, String> {
+    pub(crate) fn write(&self, before: &[Grade], graded: &[Grade]) -> Result<Written> {
         let mut written = Written::default();
         let grades = self.correct(graded, &mut written.copies)?;
         written.notices = self.corrections.notices(before, &grades);
@@ -99,7 +99,7 @@ impl Tables<'_> {
         comparison: &Comparison,
         grades: &[Grade],
         files: &mut OwnFiles,
-    ) -> Result<Vec<String>, String> {
+    ) -> Result<Vec<String>> {
         let mut notices = gradebook.notices_of_maximums(|part| self.rules.points_for(part));
         notices.extend(comparison.notices_of_cells(gradebook, self.parts.len()));
         files.write(GRADEBOOK_FILE, gradebook.filled(&comparison.filled)?)?;
@@ -156,7 +156,7 @@ impl Tables<'_> {
 
     /// Returns all grades with today's corrections, including one for each listed student. Saves
     /// those that have changed.
-    fn correct(&self, grades: &[Grade], copies: &mut Vec<PathBuf>) -> Result<Vec<Grade>, String> {
+    fn correct(&self, grades: &[Grade], copies: &mut Vec<PathBuf>) -> Result<Vec<Grade>> {
         let mut by_name: BTreeMap<_, _> = grades.iter().map(|it| (&it.name, it.clone())).collect();
         let mut adopted = BTreeSet::new();
         for Row { name, student } in self.listed {

@@ -3,8 +3,8 @@
 
 use super::recommended::FirstSeeds;
 use crate::work_tree::set_mode;
-use course::{Course, Part};
-use handout::files::{about, replace_file};
+use course::{Course, Part, Result, about};
+use handout::files::replace_file;
 use std::fs::{self, File};
 use std::io::ErrorKind;
 use std::ops::Range;
@@ -25,7 +25,7 @@ pub(crate) fn first_seeds(
     parts: &[&Part],
     graded: &[&str],
     out: &Path,
-) -> Result<FirstSeeds, String> {
+) -> Result<FirstSeeds> {
     let file = out.join(FILE);
     let text = match fs::read(&file) {
         Ok(bytes) => super::text::decode(&bytes),
@@ -38,10 +38,12 @@ pub(crate) fn first_seeds(
     let is_part = |key: &str| course.parts.iter().any(|it| it.name == key && !it.is_beyond());
     if let Some(key) = seeds.keys().find(|key| !is_part(key)) {
         let advice = format!("give each part a line, such as `{} = 1234567890`", parts[0].name);
-        return Err(format!("{}: {key:?} is not the name of a part: {advice}", file.display()));
+        return Err(
+            format!("{}: {key:?} is not the name of a part: {advice}", file.display()).into()
+        );
     }
     if let Some(lost) = graded.iter().find(|name| !seeds.contains_key(**name)) {
-        return Err(format!("{} lacks the seed of {lost}: {advice}", file.display()));
+        return Err(format!("{} lacks the seed of {lost}: {advice}", file.display()).into());
     }
     let known = seeds.len();
     for part in parts {
@@ -59,7 +61,7 @@ pub(crate) fn first_seeds(
 }
 
 /// Keeps other users of the machine out of everything that contains a seed.
-pub(crate) fn protect(out: &Path, folders: &[&str]) -> Result<(), String> {
+pub(crate) fn protect(out: &Path, folders: &[&str]) -> Result<()> {
     for folder in folders.iter().map(|name| out.join(name)) {
         fs::create_dir_all(&folder).map_err(about(&folder))?;
         set_mode(&folder, 0o700)?;

@@ -2,11 +2,11 @@
 
 use super::{GradingRules, Scoring};
 use crate::sample::Folder;
-use course::Course;
+use course::{Course, Result};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
-fn read(text: impl AsRef<[u8]>) -> Result<GradingRules, String> {
+fn read(text: impl AsRef<[u8]>) -> Result<GradingRules> {
     let folder = Folder::with(&[]);
     folder.write("grade.toml", text);
     GradingRules::read(&folder.at("grade.toml"), &Course::load())
@@ -62,7 +62,7 @@ fn mistakes_are_shown_where_they_stand() {
         ("parts = [\"2A\"]\nruns = 1\n[part.2A]\nabove = 50", "from 0 to 1"),
     ] {
         let why = read(text).expect_err("the rules are invalid");
-        assert!(why.contains(expected), "{why}");
+        assert!(why.message.contains(expected), "{why}");
     }
 }
 
@@ -118,7 +118,10 @@ fn a_hunt_is_graded_by_its_own_number_of_scenarios() {
         ["MODE=sim SEEDS=0..100"]
     );
     let refused = read(format!("{both}[part.2B]\nscenarios = 5")).expect_err("2B is not a hunt");
-    assert!(refused.contains("[part.2B] has `scenarios`, but only a hunt plays any"), "{refused}");
+    assert!(
+        refused.message.contains("[part.2B] has `scenarios`, but only a hunt plays any"),
+        "{refused}"
+    );
 }
 
 #[test]

@@ -7,6 +7,7 @@ use crate::grade::students::rows::{Row, Work};
 use crate::grade::uploads::class::GRADESCOPE_FOLDER;
 use crate::grade::uploads::files::name_without_archive_ending;
 use crate::grade::uploads::upload_names::{ExportedName, names_nobody};
+use course::Result;
 
 /// What a command knows about the names of its students.
 pub(crate) struct KnownNames<'k> {
@@ -18,7 +19,7 @@ pub(crate) struct KnownNames<'k> {
 impl KnownNames<'_> {
     /// Whether a folder or an archive with only one entry is a class with one student. Otherwise,
     /// it is that student's own upload.
-    pub(crate) fn is_class_of_one(&self, folder: &str, entry: &str) -> Result<bool, String> {
+    pub(crate) fn is_class_of_one(&self, folder: &str, entry: &str) -> Result<bool> {
         match self.roster {
             Some(roster) if roster.is_export_of_one(folder, entry) => return Ok(true),
             Some(roster) if roster.lists(folder) => return Ok(false),
@@ -41,13 +42,14 @@ impl KnownNames<'_> {
         Err(format!(
             "{folder} contains only {entry}, so either may be the student's name: add \
              STUDENT={outer:?} or STUDENT={inner:?}"
-        ))
+        )
+        .into())
     }
 }
 
 /// The next upload with such a name would replace this student's grade. Gradescope gives every
 /// upload the same name, but its script removes the row first.
-pub(crate) fn refuse_nameless(works: &[Work], saved: &[Grade]) -> Result<(), String> {
+pub(crate) fn refuse_nameless(works: &[Work], saved: &[Grade]) -> Result<()> {
     let is_taken = |name: &str| name == GRADESCOPE_FOLDER && saved.iter().any(|it| it.name == name);
     let is_nameless = |name: &str| names_nobody(name) || is_taken(name);
     let mut rows = works.iter().flat_map(|work| &work.rows);
@@ -56,6 +58,7 @@ pub(crate) fn refuse_nameless(works: &[Work], saved: &[Grade]) -> Result<(), Str
         Some(Row { name, .. }) => Err(format!(
             "nothing was graded, because {name:?} is not the name of a student. Name the student's \
              own folder in DIRS, or rename that upload"
-        )),
+        )
+        .into()),
     }
 }

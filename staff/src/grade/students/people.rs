@@ -5,6 +5,7 @@ use crate::grade::names::{are_equivalent, are_identical, composed, letters, lowe
 use crate::grade::names::{without_accents, words};
 use crate::grade::sanitize::escape_control_characters;
 use crate::grade::students::clue::Clue;
+use course::Result;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -102,7 +103,7 @@ impl People {
 
     /// Returns the only student who fits, if any does. The error continues a sentence that begins
     /// with the source of the clue.
-    pub(crate) fn find(&self, clue: &Clue) -> Result<Match, String> {
+    pub(crate) fn find(&self, clue: &Clue) -> Result<Match> {
         let named = self.with_name(clue);
         let with_id = self.with_any_id(&clue.ids);
         let with_inner_id = self.with_any_id(&clue.inner_ids);
@@ -127,12 +128,7 @@ impl People {
     }
 
     /// Decides if some students have the clue's id, but none of them has its name.
-    fn find_by_id(
-        &self,
-        clue: &Clue,
-        named: &Students,
-        with_id: &Students,
-    ) -> Result<Match, String> {
+    fn find_by_id(&self, clue: &Clue, named: &Students, with_id: &Students) -> Result<Match> {
         // The whole text is one student's id, but it may also be another student's name.
         if !clue.is_real_name {
             let rivals = self.filter(named, |person| are_equivalent(&person.name, &clue.text));
@@ -154,7 +150,7 @@ impl People {
         clue: &Clue,
         named: &Students,
         with_inner_id: &Students,
-    ) -> Result<Match, String> {
+    ) -> Result<Match> {
         let is_whole_text = |person: &Person| are_identical(&person.name, &clue.text);
         let has_id_of_another = !with_inner_id.is_empty();
         // A namesake whose id differs is another person: `1099_bo` is not the Bo with id 7.
@@ -192,10 +188,10 @@ impl People {
     }
 
     /// Returns the one student who fits, or nobody. Several students are an error.
-    fn unique_match(&self, fitting: &Students, is_loose: bool) -> Result<Match, String> {
+    fn unique_match(&self, fitting: &Students, is_loose: bool) -> Result<Match> {
         let students = fitting.iter().copied();
         match fitting.len() {
-            2.. => Err(format!("fits {}", self.list(students))),
+            2.. => Err(format!("fits {}", self.list(students)).into()),
             _ if is_loose => Ok(Match::loose(students)),
             _ => Ok(Match::certain(students)),
         }

@@ -8,7 +8,7 @@ use crate::grade::spreadsheet::{Table, cell};
 use crate::grade::students::clue::Clue;
 use crate::grade::students::people::{Match, People, Person};
 use crate::grade::uploads::upload_names::{ExportedName, Service};
-use handout::files::about;
+use course::{Result, about};
 use moodle::participant;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -59,11 +59,11 @@ pub(crate) struct Roster {
 }
 
 impl Roster {
-    pub(crate) fn read(file: &Path) -> Result<Roster, String> {
+    pub(crate) fn read(file: &Path) -> Result<Roster> {
         Roster::of(Table::read(file)?).map_err(about(file))
     }
 
-    pub(crate) fn of(table: Table) -> Result<Roster, String> {
+    pub(crate) fn of(table: Table) -> Result<Roster> {
         let service = service_of(&table);
         let is_moodle = service == Some(Service::Moodle);
         let mut ids: Vec<usize> = IDS.iter().filter_map(|it| table.column(&[it])).collect();
@@ -93,14 +93,15 @@ impl Roster {
                 return Err(format!(
                     "{} and {person} have the same id: correct one",
                     people[other]
-                ));
+                )
+                .into());
             }
             people.push(person);
             rows.push(position);
         }
         if people.is_empty() {
             let advice = "list the students below the headings `id` and `name`";
-            return Err(format!("no students found under {:?}: {advice}", table.headings));
+            return Err(format!("no students found under {:?}: {advice}", table.headings).into());
         }
         let identifying_columns = names.into_iter().flatten().chain(ids).collect();
         let mut roster = Roster {
@@ -118,7 +119,7 @@ impl Roster {
 
     /// Returns the students whom the name of an upload identifies. Only Moodle names a whole team.
     /// The error continues a sentence that begins with the name.
-    pub(crate) fn owners_of(&self, upload: &str) -> Result<Match, String> {
+    pub(crate) fn owners_of(&self, upload: &str) -> Result<Match> {
         let find = |clue| self.people.find(&clue);
         let Some(exported) = ExportedName::parse(upload) else {
             return find(Clue::of_name(upload));

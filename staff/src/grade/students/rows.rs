@@ -11,7 +11,7 @@ use crate::grade::students::people::{People, Person};
 use crate::grade::students::roster::Roster;
 use crate::grade::uploads::class::{Class, Student};
 use crate::grade::uploads::upload_names::Service;
-use course::Part;
+use course::{Part, Result};
 use saved_rows::SavedRows;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -45,7 +45,7 @@ pub(crate) fn assign(
     roster: Option<&Roster>,
     saved: &[Grade],
     parts: &[&Part],
-) -> Result<Assigned, String> {
+) -> Result<Assigned> {
     let of_names = class.decode_names();
     let has_canvas_roster = roster.is_some_and(|it| it.service == Some(Service::Canvas));
     let mut assigned = by_name::assign(class.students, saved, has_canvas_roster);
@@ -63,7 +63,8 @@ pub(crate) fn assign(
                     "nothing was graded, because the uploads {other} and {} both belong to {}. \
                      Remove the one that should not count, or rename it to its student's id",
                     handed_in.name, row.name
-                ));
+                )
+                .into());
             }
         }
     }
@@ -113,13 +114,13 @@ impl<'r> RowFinder<'r> {
         RowFinder(by_word)
     }
 
-    pub(crate) fn find(&self, word: &str) -> Result<&'r Row, String> {
+    pub(crate) fn find(&self, word: &str) -> Result<&'r Row> {
         let key = search_key(word);
         // The table puts an apostrophe before a name that looks like a formula.
         let rows = self.0.get(&key).or_else(|| self.0.get(&search_key(word.strip_prefix('\'')?)));
         let advice = "use a name or an id from grades.csv";
         let rows = match rows.map_or(&[][..], Vec::as_slice) {
-            [] => return Err(format!("unknown student {word:?}: {advice}")),
+            [] => return Err(format!("unknown student {word:?}: {advice}").into()),
             [only] => return Ok(only),
             several => several,
         };
@@ -134,7 +135,7 @@ impl<'r> RowFinder<'r> {
         let names: Vec<&str> = rows.iter().map(|row| row.name.as_str()).collect();
         match exact[..] {
             [only] => Ok(only),
-            _ => Err(format!("{word:?} fits {}: {advice}", names.join(" and "))),
+            _ => Err(format!("{word:?} fits {}: {advice}", names.join(" and ")).into()),
         }
     }
 }

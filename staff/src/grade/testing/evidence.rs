@@ -4,8 +4,8 @@
 use crate::grade::results::sheet::{Grade, PartResults};
 use crate::grade::testing::tester::Setup;
 use crate::work_tree::Profile;
-use course::{Facts, Mode, Run};
-use handout::files::{about, replace_file};
+use course::{Facts, Mode, Result, Run, about};
+use handout::files::replace_file;
 use handout::tree::Tree;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -68,7 +68,7 @@ impl Evidence {
     }
 
     /// Saves this under the key of its grade, if a run has failed.
-    pub(crate) fn save(&self, out: &Path, grade: &Grade) -> Result<(), String> {
+    pub(crate) fn save(&self, out: &Path, grade: &Grade) -> Result<()> {
         if self.failures.is_empty() {
             return Ok(());
         }
@@ -76,15 +76,19 @@ impl Evidence {
         replace_file(&file(out, &grade.name, &grade.key), json)
     }
 
-    pub(crate) fn load(out: &Path, name: &str, key: &str) -> Result<Evidence, String> {
+    pub(crate) fn load(out: &Path, name: &str, key: &str) -> Result<Evidence> {
         let file = file(out, name, key);
         let json = fs::read(&file).map_err(about(&file))?;
         let evidence: Evidence = serde_json::from_slice(&json).map_err(about(&file))?;
         if evidence.version != FORMAT_VERSION {
-            return Err(format!("{} has the unknown version {}", file.display(), evidence.version));
+            return Err(
+                format!("{} has the unknown version {}", file.display(), evidence.version).into()
+            );
         }
         match evidence.sources.keys().find(|path| !restrictions::is_source(path)) {
-            Some(path) => Err(format!("{}: {} is not a source", file.display(), path.display())),
+            Some(path) => {
+                Err(format!("{}: {} is not a source", file.display(), path.display()).into())
+            }
             None => Ok(evidence),
         }
     }

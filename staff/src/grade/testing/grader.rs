@@ -18,8 +18,7 @@ use crate::grade::uploads::submission::SubmissionError;
 use crate::parallel;
 use crate::results::Results;
 use crate::work_tree::WorkTree;
-use course::format_points;
-use course::{Part, Run, RunShare, RunVerdict};
+use course::{Part, Result, Run, RunShare, RunVerdict, format_points};
 use handout::tree::Tree;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
@@ -34,14 +33,14 @@ pub(crate) struct Grader<'g> {
     share: Option<RunShare>,
     /// The tester of worker 0, which compiles the kit for all workers when a submission needs it.
     /// If the kit does not build, it is not tried again.
-    first_tester: OnceLock<Result<Tester<'g>, String>>,
+    first_tester: OnceLock<Result<Tester<'g>>>,
 }
 
 /// Tests one submission after the other, in its own folder.
 struct Worker<'g> {
     number: usize,
     /// `None` for worker 0, and until a submission needs it.
-    tester: Option<Result<Tester<'g>, String>>,
+    tester: Option<Result<Tester<'g>>>,
 }
 
 /// What became of one student's submission.
@@ -152,7 +151,7 @@ impl<'g> Grader<'g> {
         }
         let found = match self.tester_of(worker).and_then(|tester| tester.test(&submission)) {
             Ok(found) => found,
-            Err(why) => return not_run(NoResults::NotGraded(why)),
+            Err(why) => return not_run(NoResults::NotGraded(why.message)),
         };
         let of_part = |part: &Part| &found[rules.results_key(part)];
         let mut grade = Grade::new(&handed_in.name, course, rules, of_part).with_key(&key);
@@ -172,7 +171,7 @@ impl<'g> Grader<'g> {
         Grade { disturbed_runs, ..grade }
     }
 
-    fn tester_of<'w>(&'w self, worker: &'w mut Worker<'g>) -> Result<&'w Tester<'g>, String> {
+    fn tester_of<'w>(&'w self, worker: &'w mut Worker<'g>) -> Result<&'w Tester<'g>> {
         let first = self.first_tester.get_or_init(|| {
             eprintln!(
                 "Compiling the kit. This takes a few minutes, but only the first time. After that, \
@@ -185,13 +184,13 @@ impl<'g> Grader<'g> {
             // The next job is waiting for the folder of the kit.
             Tester::new(self.setup, &folder_of_worker(self.share, 0), Some(&kit))?.with_own_kit()
         });
-        let first = first.as_ref().map_err(String::clone)?;
+        let first = first.as_ref().map_err(Clone::clone)?;
         if worker.number == 0 {
             return Ok(first);
         }
         let folder = folder_of_worker(self.share, worker.number);
         let new = || Tester::new(self.setup, &folder, Some(first));
-        worker.tester.get_or_insert_with(new).as_ref().map_err(String::clone)
+        worker.tester.get_or_insert_with(new).as_ref().map_err(Clone::clone)
     }
 }
 

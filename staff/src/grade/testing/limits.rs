@@ -2,7 +2,7 @@
 //! tests, so it passes these variables on by name.
 
 use crate::grade::rules::GradingRules;
-use course::TestRequest;
+use course::{Result, TestRequest};
 use std::ffi::OsString;
 use std::time::Duration;
 
@@ -27,7 +27,7 @@ impl TestLimits {
     pub(crate) fn read(
         rules: &GradingRules,
         variable: impl Fn(&str) -> Option<OsString>,
-    ) -> Result<TestLimits, String> {
+    ) -> Result<TestLimits> {
         let mut limits = TestLimits::default();
         for name in LIMIT_VARIABLES {
             let value = variable(name).unwrap_or_default();
@@ -51,7 +51,7 @@ impl TestLimits {
 }
 
 /// Refuses a value that the tests would ignore, or that would fail every one of them.
-fn validate(name: &str, value: &str) -> Result<(), String> {
+fn validate(name: &str, value: &str) -> Result<()> {
     let is_seconds = |number: f64| Duration::try_from_secs_f64(number).is_ok();
     let wanted = match name {
         STACK if value.parse::<usize>().is_err() => "a whole number of bytes",
@@ -59,10 +59,10 @@ fn validate(name: &str, value: &str) -> Result<(), String> {
         _ => {
             let request =
                 TestRequest::from_variables(|other| (other == name).then(|| value.into()));
-            return request.map(drop).map_err(|invalid| invalid.problem);
+            return Ok(request.map(drop).map_err(|invalid| invalid.problem)?);
         }
     };
-    Err(format!("{name} is {value:?}, but must be {wanted}"))
+    Err(format!("{name} is {value:?}, but must be {wanted}").into())
 }
 
 #[cfg(test)]
@@ -70,7 +70,7 @@ mod tests {
     use super::*;
     use std::num::NonZeroU32;
 
-    fn read(time_limit: u32, set: &[(&str, &str)]) -> Result<TestLimits, String> {
+    fn read(time_limit: u32, set: &[(&str, &str)]) -> Result<TestLimits> {
         let time_limit = NonZeroU32::new(time_limit);
         let rules = GradingRules { time_limit, ..GradingRules::default() };
         TestLimits::read(&rules, |name| Some(set.iter().find(|(set, _)| *set == name)?.1.into()))
@@ -91,7 +91,7 @@ mod tests {
     fn a_limit_that_is_not_a_number_is_refused() {
         for name in LIMIT_VARIABLES {
             let why = read(0, &[(name, "1G")]).expect_err("the value has a unit");
-            assert!(why.starts_with(&format!("{name} is \"1G\", but must be a ")), "{why}");
+            assert!(why.message.starts_with(&format!("{name} is \"1G\", but must be a ")), "{why}");
         }
     }
 }

@@ -3,7 +3,7 @@
 
 use crate::grade::results::sheet::{Grade, PartResults};
 use crate::grade::testing::evidence::FailedRun;
-use course::RecordFile;
+use course::{RecordFile, Result};
 use handout::files::replace_file;
 use std::collections::BTreeMap;
 use std::fs;
@@ -48,7 +48,7 @@ fn file_name(test: &str, seed: u64) -> PathBuf {
 }
 
 /// Returns the name of the copy. It has the seed, so it replaces no record of an earlier grading.
-fn copy(record: &Path, folder: &Path, test: &str) -> Result<PathBuf, String> {
+fn copy(record: &Path, folder: &Path, test: &str) -> Result<PathBuf> {
     // The path comes from the submission's tests, so no other kind of file is copied.
     let seed = RecordFile::read(record)?.header.seed;
     let name = file_name(test, seed);

@@ -4,8 +4,8 @@
 //! generates it.
 
 use crate::grade::copies::fingerprint::hash_of;
-use course::{Course, student_crates, version};
-use handout::files::{about, root};
+use course::{Course, Result, about, student_crates, version};
+use handout::files::root;
 use handout::manifests::{self, Entry};
 use handout::through::Through;
 use handout::tree::{self, Tree};
@@ -14,7 +14,7 @@ use std::path::Path;
 /// The crates that restricted ones in `staff/grade` replace.
 const RESTRICTED_CRATES: [&str; 5] = ["labdisk", "labrpc", "labrt", "log", "std"];
 
-pub(crate) fn restricted_handout(course: &Course) -> Result<Tree, String> {
+pub(crate) fn restricted_handout(course: &Course) -> Result<Tree> {
     restrict_handout(tree::tree(&root(), &Through::nothing(course))?)
 }
 
@@ -28,7 +28,7 @@ pub(crate) fn kit_hash(handout: &Tree) -> String {
     format!("{:016x}", hash_of((files, version())))
 }
 
-fn restrict_handout(mut handout: Tree) -> Result<Tree, String> {
+fn restrict_handout(mut handout: Tree) -> Result<Tree> {
     for &name in student_crates() {
         edit_manifest(&mut handout, &Path::new(name).join("Cargo.toml"), restrict_manifest_entry)?;
     }
@@ -53,11 +53,7 @@ fn restrict_manifest_entry(entry: &Entry) -> Option<String> {
     }
 }
 
-fn edit_manifest(
-    tree: &mut Tree,
-    path: &Path,
-    change: fn(&Entry) -> Option<String>,
-) -> Result<(), String> {
+fn edit_manifest(tree: &mut Tree, path: &Path, change: fn(&Entry) -> Option<String>) -> Result<()> {
     let file = tree.get_mut(path).ok_or_else(|| format!("there is no {}", path.display()))?;
     *file = manifests::edit(&String::from_utf8_lossy(file), change).map_err(about(path))?.into();
     Ok(())

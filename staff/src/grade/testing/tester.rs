@@ -18,7 +18,8 @@ use crate::isolation::Confinement;
 use crate::results::Results;
 use crate::work_tree::{CompileLimits, Profile, WorkTree, target_directory};
 use course::{
-    Course, Part, RunShare, RunVerdict, full_disk_message, student_crates, without_values,
+    Course, Error, Part, Result, RunShare, RunVerdict, full_disk_message, student_crates,
+    without_values,
 };
 use handout::tree::{Tree, with_crates};
 use restrictions::with_proofs_for_statics;
@@ -61,8 +62,9 @@ impl<'s> Tester<'s> {
         setup: Setup<'s>,
         folder: &Path,
         first: Option<&Tester>,
-    ) -> Result<Tester<'s>, String> {
-        let work_tree = WorkTree::in_folder(folder).map_err(|why| describe_fault(&why, folder))?;
+    ) -> Result<Tester<'s>> {
+        let work_tree =
+            WorkTree::in_folder(folder).map_err(|why| describe_fault(&why.message, folder))?;
         let first = first.map(|first| &first.work_tree);
         // A copied build names the folders in which it was compiled.
         let paths = MachinePaths::of(&[folder, &folder_of_worker(None, 0)]);
@@ -74,25 +76,25 @@ impl<'s> Tester<'s> {
         match prepared {
             Ok(()) => Ok(tester),
             Err(why) => {
-                let why = tester.paths.hide(&describe_fault(&why, folder));
-                Err(format!("the kit does not build: {why}"))
+                let why = tester.paths.hide(&describe_fault(&why.message, folder));
+                Err(format!("the kit does not build: {why}").into())
             }
         }
     }
 
-    fn adopt_kit(&mut self, first: &WorkTree) -> Result<(), String> {
+    fn adopt_kit(&mut self, first: &WorkTree) -> Result<()> {
         self.work_tree.adopt_build(first, self.setup.handout)?;
         self.work_tree.isolate(self.setup.confinement)
     }
 
     /// Makes this tester independent of the one whose build it uses.
-    pub(crate) fn with_own_kit(mut self) -> Result<Tester<'s>, String> {
-        self.work_tree.copy_kept_build().map_err(|why| self.paths.hide(&why))?;
+    pub(crate) fn with_own_kit(mut self) -> Result<Tester<'s>> {
+        self.work_tree.copy_kept_build().map_err(|why| self.paths.hide(&why.message))?;
         Ok(self)
     }
 
     /// Compiles what all submissions share, so that each of them starts from the same build.
-    fn compile_kit(&mut self) -> Result<(), String> {
+    fn compile_kit(&mut self) -> Result<()> {
         self.work_tree.begin_kit()?;
         let compiled = self.compile_packages();
         // After a failure, the next command starts afresh, in case the build is damaged.
@@ -103,7 +105,7 @@ impl<'s> Tester<'s> {
         self.work_tree.keep_build(student_crates().iter().copied().chain(of_tests))
     }
 
-    fn compile_packages(&mut self) -> Result<(), String> {
+    fn compile_packages(&mut self) -> Result<()> {
         self.work_tree.make(self.setup.handout)?;
         self.work_tree.isolate(self.setup.confinement)?;
         let packages = self.parts_by_package();
@@ -139,11 +141,9 @@ impl<'s> Tester<'s> {
 
     /// Returns the results by [`GradingRules::results_key`]. The tests of each package run
     /// separately, so that a problem in one lab leaves the points of the others alone.
-    pub(crate) fn test(
-        &self,
-        submission: &Submission,
-    ) -> Result<BTreeMap<String, PartResults>, String> {
-        let describe = |why: String| self.paths.hide(&describe_fault(&why, &self.work_tree.build));
+    pub(crate) fn test(&self, submission: &Submission) -> Result<BTreeMap<String, PartResults>> {
+        let describe =
+            |why: Error| self.paths.hide(&describe_fault(&why.message, &self.work_tree.build));
         let not_graded = |why| NoResults::NotGraded(describe(why));
         self.install(&submission.sources).map_err(describe)?;
         let rules = self.setup.rules;
@@ -171,7 +171,7 @@ impl<'s> Tester<'s> {
 
     /// Puts sources into the handout. The build contains nothing of an earlier submission, so the
     /// times of the files do not matter.
-    fn install(&self, sources: &Tree) -> Result<(), String> {
+    fn install(&self, sources: &Tree) -> Result<()> {
         let prove =
             |(path, text): (&PathBuf, &Vec<u8>)| (path.clone(), with_proofs_for_statics(text));
         let sources = sources.iter().map(prove).collect();
@@ -200,7 +200,7 @@ impl<'s> Tester<'s> {
         &self,
         parts: &[&Part],
         submission: &Submission,
-    ) -> Result<Option<NoResults>, String> {
+    ) -> Result<Option<NoResults>> {
         match submission.unusable.get(parts[0].student_crate()) {
             Some(SubmissionError::NoSolution(why)) => {
                 return Ok(Some(NoResults::Refused(why.clone())));
@@ -231,11 +231,7 @@ impl<'s> Tester<'s> {
     }
 
     /// Returns the reason if the build fails because of the submission.
-    fn compile(
-        &self,
-        parts: &[&Part],
-        submission: &Submission,
-    ) -> Result<Option<NoResults>, String> {
+    fn compile(&self, parts: &[&Part], submission: &Submission) -> Result<Option<NoResults>> {
         let build =
             || self.work_tree.compile_tests(parts, self.setup.profile, &SUBMISSION_COMPILE_LIMITS);
         let Err(mut failure) = build()? else { return Ok(None) };
@@ -247,10 +243,10 @@ impl<'s> Tester<'s> {
         }
         let withheld = compiler_output::why_withheld(&submission.sources);
         match (compile_errors::blame(&failure), withheld) {
-            (None, None) => Err(compile_errors::describe(&failure)),
+            (None, None) => Err(compile_errors::describe(&failure).into()),
             (None, Some(why)) => {
                 eprintln!("{}", escape_control_characters(&compile_errors::describe(&failure)));
-                Err(format!("the build has failed; {why}"))
+                Err(format!("the build has failed; {why}").into())
             }
             (Some(Blame::Error(_)), Some(why)) => {
                 Ok(Some(NoResults::Refused(format!("it does not compile; {why}"))))
@@ -276,7 +272,7 @@ impl<'s> Tester<'s> {
 
     /// Runs the tests of some parts in batches. A test that can no longer earn points is left out
     /// of the next batch, because it may take a long time to fail.
-    fn run_tests(&self, parts: &[&Part], rules: &GradingRules) -> Result<Vec<Results>, String> {
+    fn run_tests(&self, parts: &[&Part], rules: &GradingRules) -> Result<Vec<Results>> {
         let limits = self.setup.limits;
         let optimized = self.build_setting();
         let mut found = Vec::new();
@@ -299,14 +295,15 @@ impl<'s> Tester<'s> {
             variables.extend(seeds.iter().map(|it| ("SEEDS", it["SEEDS=".len()..].into())));
             variables.extend(limits.variables.clone());
             let made = self.work_tree.run_make_tests(&arguments, &open, &variables);
-            let (mut results, said) = made.map_err(|said| self.redact_for_student(&said))?;
+            let (mut results, said) =
+                made.map_err(|said| self.redact_for_student(&said.message))?;
             results.edit_texts(|text| self.paths.hide(text));
             // If the runs show which tests the machine has spoiled, the other parts still count.
             let names_fault = results.all().any(|(_, run)| run.verdict == RunVerdict::Kit);
             match results.ended.as_str() {
                 "passed" | "failed" | "undecided" => found.push(results),
                 _ if results.is_kit_fault() && names_fault => found.push(results),
-                _ => return Err(self.redact_for_student(&said)),
+                _ => return Err(self.redact_for_student(&said).into()),
             }
         }
         Ok(Results::with_chance_excused(&found))

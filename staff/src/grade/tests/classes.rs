@@ -19,6 +19,7 @@ use crate::grade::students::rows::{self, Work};
 use crate::grade::uploads::class;
 use crate::grade::uploads::origin::Origin;
 use crate::sample::{self, Folder};
+use course::Result;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
@@ -167,7 +168,7 @@ impl<'t> Term<'t> {
     }
 
     /// Does what `make grade` does, and returns the notices.
-    fn grade(&self, part: &str) -> Result<Vec<String>, String> {
+    fn grade(&self, part: &str) -> Result<Vec<String>> {
         let course = sample::course();
         let rules = GradingRules::mit(vec![part.to_owned()]);
         let parts = rules.graded_parts(&course);

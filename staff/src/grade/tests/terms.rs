@@ -17,6 +17,7 @@ use crate::grade::students::rows;
 use crate::grade::uploads::class;
 use crate::grade::uploads::origin::Origin;
 use crate::sample::{self, Folder};
+use course::Result;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
@@ -75,7 +76,7 @@ impl Term {
     }
 
     /// Does what `make grade` does. Returns its notices, or `None` if it is interrupted.
-    fn grade(&self, action: Action) -> Result<Option<String>, String> {
+    fn grade(&self, action: Action) -> Result<Option<String>> {
         let Action::Grade { part, column, upload, is_interrupted } = action else { unreachable!() };
         let course = sample::course();
         let rules = GradingRules::mit(vec![PARTS[part].to_owned()]);

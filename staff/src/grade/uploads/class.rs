@@ -16,7 +16,7 @@ use crate::grade::uploads::origin::Delivery;
 use crate::grade::uploads::submission::{self, Submission, SubmissionError};
 use crate::grade::uploads::upload_names::ExportedName;
 use chrono::{DateTime, FixedOffset};
-use handout::files::about;
+use course::{Error, Result, about};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
@@ -73,7 +73,7 @@ impl Class {
 
     /// Adds the teams and times of Gradescope's export. A damaged file costs only these.
     fn add_metadata(&mut self, read: io::Result<Vec<u8>>) {
-        let metadata = read.map_err(|it| it.to_string()).and_then(|it| gradescope::parse(&it));
+        let metadata = read.map_err(Error::kit_fault).and_then(|it| gradescope::parse(&it));
         let mut metadata = match metadata {
             Ok(metadata) => metadata,
             Err(why) => {
@@ -95,10 +95,10 @@ impl Class {
 pub(crate) const GRADESCOPE_FOLDER: &str = "submission";
 
 /// Says whether a folder with a single entry is an export. It gets the names of both.
-pub(crate) type IsExportOfOne<'i> = &'i dyn Fn(&str, &str) -> Result<bool, String>;
+pub(crate) type IsExportOfOne<'i> = &'i dyn Fn(&str, &str) -> Result<bool>;
 
 /// Reads the submissions of a class. If this returns an error, nothing is graded.
-pub(crate) fn read(paths: &[PathBuf], is_export_of_one: IsExportOfOne) -> Result<Class, String> {
+pub(crate) fn read(paths: &[PathBuf], is_export_of_one: IsExportOfOne) -> Result<Class> {
     let mut paths: Vec<PathBuf> = rejoin_split_paths(paths)
         .iter()
         .map(|path| existing_absolute_path(path))
@@ -123,8 +123,8 @@ pub(crate) fn read(paths: &[PathBuf], is_export_of_one: IsExportOfOne) -> Result
 }
 
 /// If the export of a class is damaged or too large, no student is at fault.
-fn read_only_path(path: &Path) -> Result<SubmittedFiles, String> {
-    files::read(path).or_else(|read| {
+fn read_only_path(path: &Path) -> Result<SubmittedFiles> {
+    Ok(files::read(path).or_else(|read| {
         match class_export::split_class(&read.files, &submission::find_crates(&read.files)) {
             None => Ok(read.explain(path)),
             Some(_) => Err(format!(
@@ -133,11 +133,11 @@ fn read_only_path(path: &Path) -> Result<SubmittedFiles, String> {
                 read.why
             )),
         }
-    })
+    })?)
 }
 
 /// Reads paths of which each belongs to one student.
-fn read_each(paths: Vec<PathBuf>) -> Result<Class, String> {
+fn read_each(paths: Vec<PathBuf>) -> Result<Class> {
     let mut uploads = Vec::new();
     let mut loose = SubmittedFiles::new();
     for path in paths {
@@ -162,7 +162,7 @@ fn read_student_or_class(
     path: &Path,
     mut files: SubmittedFiles,
     is_export_of_one: IsExportOfOne,
-) -> Result<Class, String> {
+) -> Result<Class> {
     let skipped = files.iter().filter(|(_, file)| **file == SubmittedFile::Skipped);
     let mut skipped: BTreeSet<PathBuf> = skipped.map(|(path, _)| path.clone()).collect();
     files.retain(|path, _| !skipped.contains(path));
@@ -192,7 +192,7 @@ fn read_export(
     path: &Path,
     mut export: ClassExport,
     mut skipped: BTreeSet<PathBuf>,
-) -> Result<Class, String> {
+) -> Result<Class> {
     let owners = export.uploads.iter().map(|upload| &upload.path).chain(&export.outside);
     let owners: BTreeSet<&Path> = owners.map(PathBuf::as_path).collect();
     skipped.retain(|it| !it.ancestors().any(|folder| owners.contains(folder)));
@@ -213,7 +213,7 @@ fn join_paths(paths: &BTreeSet<PathBuf>) -> Option<String> {
 }
 
 /// The paths of the uploads are relative to `folder`.
-fn name_students(folder: &Path, uploads: ClassUploads) -> Result<Class, String> {
+fn name_students(folder: &Path, uploads: ClassUploads) -> Result<Class> {
     let ClassUploads { students, unassigned, mut notices } = uploads;
     let places: Vec<PathBuf> = students.iter().map(|upload| folder.join(&upload.path)).collect();
     let named = student_names(&places)?.into_iter().zip(students);
@@ -254,7 +254,7 @@ fn rejoin_split_paths(given: &[PathBuf]) -> Vec<PathBuf> {
 }
 
 /// Returns the absolute path of a file or folder that must exist.
-fn existing_absolute_path(path: &Path) -> Result<PathBuf, String> {
+fn existing_absolute_path(path: &Path) -> Result<PathBuf> {
     let found = path.canonicalize().map_err(about(path))?;
     // If the path is a link, the name of the link counts, not that of its target.
     let given = std::path::absolute(path).unwrap_or_else(|_| found.clone());
@@ -263,7 +263,7 @@ fn existing_absolute_path(path: &Path) -> Result<PathBuf, String> {
 
 /// Names each submission after the last component of its path. If several paths end in the same
 /// way, the name consists of the components that differ.
-fn student_names(paths: &[PathBuf]) -> Result<Vec<String>, String> {
+fn student_names(paths: &[PathBuf]) -> Result<Vec<String>> {
     let last = |path: &PathBuf| {
         let name = name_encoding::decode_os_name(path.file_name().unwrap_or_default());
         files::archive_stem(path).unwrap_or(name)
@@ -284,11 +284,12 @@ fn student_names(paths: &[PathBuf]) -> Result<Vec<String>, String> {
             let path = path.display();
             return Err(format!(
                 "{path} has the name of a table that grading writes or reads: rename it"
-            ));
+            )
+            .into());
         }
         if let Some(other) = taken.insert(composed(name), path) {
             let (other, path) = (other.display(), path.display());
-            return Err(format!("{other} and {path} are both called {name:?}: rename one"));
+            return Err(format!("{other} and {path} are both called {name:?}: rename one").into());
         }
     }
     Ok(names)

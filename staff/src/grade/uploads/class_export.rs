@@ -11,6 +11,7 @@ use crate::grade::uploads::upload_names::{
     ExportedName, VERSION_WORDS, is_number, name_several_people,
 };
 use crate::grade::uploads::upload_names::{names_only_work, original_name};
+use course::Result;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
@@ -42,8 +43,8 @@ pub(crate) fn split_class(
 pub(crate) fn split_class_of_one(
     files: &SubmittedFiles,
     crates: &[SubmittedCrate],
-    is_student: &dyn Fn(&str) -> Result<bool, String>,
-) -> Result<Option<ClassExport>, String> {
+    is_student: &dyn Fn(&str) -> Result<bool>,
+) -> Result<Option<ClassExport>> {
     let exported = class_folder_by_names(files, crates).map(|(folder, _)| folder);
     let folder = exported.clone().unwrap_or_default();
     let (folders, loose) = folders_and_files(files, &folder);

@@ -7,7 +7,7 @@ mod kit_folders;
 use crate::grade::uploads::gradescope::METADATA_FILE;
 use crate::grade::uploads::name_encoding;
 use archives::{UnpackBudget, unpack};
-use handout::files::about;
+use course::{Result, about};
 use std::collections::BTreeMap;
 use std::fs;
 use std::io;
@@ -90,7 +90,7 @@ pub(crate) fn read(path: &Path) -> Result<SubmittedFiles, ReadInPart> {
     };
     match read {
         Ok(()) => Ok(files),
-        Err(why) => Err(ReadInPart { why, files }),
+        Err(why) => Err(ReadInPart { why: why.message, files }),
     }
 }
 
@@ -138,23 +138,19 @@ fn read_folder(folder: &Path, place: &Path, into: &mut SubmittedFiles) -> io::Re
     Ok(())
 }
 
-fn read_archive(path: &Path, place: &Path, into: &mut SubmittedFiles) -> Result<(), String> {
+fn read_archive(path: &Path, place: &Path, into: &mut SubmittedFiles) -> Result<()> {
     let file = fs::File::open(path).map_err(|error| format!("cannot be read: {error}"))?;
     let budget = UnpackBudget::for_size(file.metadata().map_or(0, |metadata| metadata.len()));
     unpack(io::BufReader::new(file), place, &budget, into)
 }
 
 /// Returns the entry for an archive. If it was read only in part, its files are removed.
-fn archive_or_nothing(
-    read: Result<(), String>,
-    place: &Path,
-    files: &mut SubmittedFiles,
-) -> SubmittedFile {
+fn archive_or_nothing(read: Result<()>, place: &Path, files: &mut SubmittedFiles) -> SubmittedFile {
     let Err(why) = read else { return SubmittedFile::Folder };
     for path in Vec::from_iter(entries_within(files, place).map(|(path, _)| path.clone())) {
         files.remove(&path);
     }
-    SubmittedFile::InvalidRequest(why)
+    SubmittedFile::InvalidRequest(why.message)
 }
 
 /// Whether a path belongs to the kit. If it does, only the kit's folder is listed.

@@ -2,6 +2,7 @@
 
 use crate::grade::students::people::Person;
 use chrono::{DateTime, FixedOffset};
+use course::Result;
 use std::collections::BTreeMap;
 use yaml_rust2::{Yaml, YamlLoader};
 
@@ -17,7 +18,7 @@ pub(crate) struct Submitted {
     pub time: Option<DateTime<FixedOffset>>,
 }
 
-pub(crate) fn parse(bytes: &[u8]) -> Result<Metadata, String> {
+pub(crate) fn parse(bytes: &[u8]) -> Result<Metadata> {
     let (text, ..) = encoding_rs::UTF_8.decode(bytes);
     // An export may end a document between two submissions.
     let documents = YamlLoader::load_from_str(&text).map_err(|error| error.to_string())?;
@@ -29,7 +30,7 @@ pub(crate) fn parse(bytes: &[u8]) -> Result<Metadata, String> {
         metadata.insert(scalar(folder), Submitted { team, time });
     }
     metadata.retain(|_, submitted| !submitted.team.is_empty());
-    if metadata.is_empty() { Err(String::from("it names no submitters")) } else { Ok(metadata) }
+    if metadata.is_empty() { Err("it names no submitters".into()) } else { Ok(metadata) }
 }
 
 fn person(fields: &Yaml) -> Person {

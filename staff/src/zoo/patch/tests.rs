@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::sample;
+use course::Result;
 
 const BUG: &str = "\
 What: a server votes
@@ -18,7 +19,7 @@ diff --git a/raft/src/election.rs b/raft/src/election.rs
 +        crate::planted::fired(granted);
 ";
 
-fn read(kind: Kind, text: &str) -> Result<Patch, String> {
+fn read(kind: Kind, text: &str) -> Result<Patch> {
     let file = Path::new("zoo/bugs/votes-twice.patch");
     Patch::read(kind, kind.needed_fields(), file, text, &Fields::read(text)?, &sample::course())
 }
@@ -69,7 +70,7 @@ fn what_is_wrong_with_a_header_is_said() {
         (format!("  {BUG}"), "\"  What: a server votes\" is not a field"),
     ] {
         let problem = read(Kind::Bug, &text).expect_err("the header is invalid");
-        assert!(problem.starts_with(expected), "{problem}");
+        assert!(problem.message.starts_with(expected), "{problem}");
     }
 }
 
@@ -108,7 +109,7 @@ fn a_base_is_a_correct_variation_of_the_reference() {
 fn two_bugs_of_one_number_are_both_named() {
     let problem = Zoo(vec![bug("one", 1), bug("two", 1)]).check_unique_numbers();
     let expected = "one.patch and two.patch both have number 1; 2 is free";
-    assert_eq!(problem, Err(expected.to_owned()));
+    assert_eq!(problem, Err(expected.to_owned().into()));
     assert_eq!(Zoo(vec![bug("one", 1), bug("two", 2)]).check_unique_numbers(), Ok(()));
 }
 
@@ -124,7 +125,7 @@ fn bugs_from_outside_replace_those_of_the_zoo_and_need_fewer_fields() {
     let course = Course::load();
     let folder = tempfile::tempdir().expect("a temporary folder");
     let read = || Zoo::read(&course).expect("valid headers").with_bugs_from(folder.path(), &course);
-    assert!(read().is_err_and(|problem| problem.ends_with("no file that ends in .patch")));
+    assert!(read().is_err_and(|problem| problem.message.ends_with("no file that ends in .patch")));
 
     let patch = "What: wrong\nPart: 2B\nBase: plain-mutex\n\n+crate::planted::fired(true);\n";
     fs::write(folder.path().join("new.patch"), patch).expect("writable");
@@ -133,5 +134,7 @@ fn bugs_from_outside_replace_those_of_the_zoo_and_need_fewer_fields() {
     assert_eq!(bugs, [("new", Some("plain-mutex"))]);
 
     fs::write(folder.path().join("new.patch"), patch.replace("plain", "odd")).expect("writable");
-    assert!(read().is_err_and(|problem| problem.contains("the base \"odd-mutex\" is neither")));
+    assert!(
+        read().is_err_and(|problem| problem.message.contains("the base \"odd-mutex\" is neither"))
+    );
 }

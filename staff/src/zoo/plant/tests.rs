@@ -19,7 +19,7 @@ fn a_patch_that_does_not_apply_is_named_with_the_file() {
         let zoo = zoo.with_bugs_from(&folder.at("bugs"), &course).expect("a valid header");
         let stale = zoo.find(Kind::Bug, "stale").expect("the folder has this bug");
         let problem = planter.sources(&[stale]).expect_err("the patch does not apply");
-        assert!(problem.contains("stale.patch does not apply:\n"), "{problem}");
-        assert!(problem.contains(path), "{problem}");
+        assert!(problem.message.contains("stale.patch does not apply:\n"), "{problem}");
+        assert!(problem.message.contains(path), "{problem}");
     }
 }

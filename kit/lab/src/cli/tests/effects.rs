@@ -9,7 +9,7 @@ use std::ffi::OsString;
 use std::fmt::Debug;
 use std::fs;
 
-type Read<C> = fn(&[OsString], &dyn Fn(&str) -> Option<OsString>) -> Result<C, String>;
+type Read<C, E> = fn(&[OsString], &dyn Fn(&str) -> Option<OsString>) -> Result<C, E>;
 
 /// Every setting gets these values: a valid one for most, and one of another program.
 const USUAL_VALUES: [&str; 2] = ["1", "other"];
@@ -22,7 +22,7 @@ const FURTHER_VALUES: &str = "ADVICE=0 ALONE=off BACKEND=threads BARE=no \
     RULES=required RUNS=3 SHARD=1/2 SLOW=off STEPS=book TEST=re_election_2a THROUGH=2B";
 
 /// Reads `TARGET NAME=value...`, with one more setting in the environment. `+` stands for a space.
-pub(super) fn call<C>(line: &str, inherited: &str, read: Read<C>) -> Result<C, String> {
+pub(super) fn call<C, E>(line: &str, inherited: &str, read: Read<C, E>) -> Result<C, E> {
     let names = line.split(' ').flat_map(|word| word.split('=').next());
     let words: Vec<OsString> = ["make"].into_iter().chain(names).map(OsString::from).collect();
     let settings = line.split(' ').chain([inherited]).filter_map(|word| word.split_once('='));
@@ -31,7 +31,7 @@ pub(super) fn call<C>(line: &str, inherited: &str, read: Read<C>) -> Result<C, S
 }
 
 /// `calls` has a valid call of each target, separated by commas.
-pub(super) fn compare<C: Debug>(file: &str, calls: &str, read: Read<C>) {
+pub(super) fn compare<C: Debug, E: Debug>(file: &str, calls: &str, read: Read<C, E>) {
     let names = course::Make::settings().filter(|name| !name.starts_with("LAB_"));
     let usual = names.flat_map(|name| USUAL_VALUES.map(|value| format!("{name}={value}")));
     let settings: BTreeSet<_> = usual.chain(FURTHER_VALUES.split(' ').map(String::from)).collect();
@@ -66,7 +66,7 @@ pub(super) fn compare<C: Debug>(file: &str, calls: &str, read: Read<C>) {
 }
 
 /// Returns the lines of the command that are new.
-fn effect<C: Debug>(before: &str, command: Result<C, String>) -> String {
+fn effect<C: Debug, E>(before: &str, command: Result<C, E>) -> String {
     let Ok(command) = command else { return String::from("error") };
     let mut known: Vec<&str> = before.lines().map(str::trim).collect();
     let mut added = String::new();

@@ -5,16 +5,13 @@ use super::{Column, Gradebook, POINTS, is_called, joined, title};
 use crate::grade::names::words;
 use crate::grade::results::exports::{ColumnName, Exports};
 use crate::grade::students::roster::moodle::participant;
-use course::{Course, Part};
+use course::{Course, Part, Result};
 
 /// Some of this many participants of a worksheet stay in the course.
 const REMEMBERED_PARTICIPANTS: usize = 10;
 
 /// Returns the heading in a setting such as `2A=Lab 2B` or `2=Raft`, which names the parts too.
-pub(crate) fn deliberate_heading<'s>(
-    setting: &'s str,
-    parts: &[&Part],
-) -> Result<Option<&'s str>, String> {
+pub(crate) fn deliberate_heading<'s>(setting: &'s str, parts: &[&Part]) -> Result<Option<&'s str>> {
     let looks_like_parts = |(named, _): &(&str, &str)| {
         named.split('+').all(|name| name.len() <= 2 && name.starts_with(char::is_numeric))
     };
@@ -24,7 +21,7 @@ pub(crate) fn deliberate_heading<'s>(
     if named.eq_ignore_ascii_case(&ours) || parts.iter().all(|part| part.lab() == named) {
         return Ok(Some(heading));
     }
-    Err(format!("COLUMN is for the points of {named}, but this command grades {ours}"))
+    Err(format!("COLUMN is for the points of {named}, but this command grades {ours}").into())
 }
 
 impl Gradebook<'_> {
@@ -35,7 +32,7 @@ impl Gradebook<'_> {
         course: &Course,
         exports: &Exports,
         has_uploads: bool,
-    ) -> Result<Vec<String>, String> {
+    ) -> Result<Vec<String>> {
         let mut notices = Vec::new();
         for column in self.columns.iter().filter(|_| !self.is_deliberate) {
             let heading = self.heading(column.position);
@@ -54,7 +51,8 @@ impl Gradebook<'_> {
                      Check PARTS, RULES, ROSTER and COLUMN. If you do want them there, set \
                      COLUMN=\"{ours}={}\"",
                     title(heading)
-                ));
+                )
+                .into());
             }
             notices.extend(of_sheet.or(moved.map(|ColumnName { heading, .. }| {
                 format!("{ours} was last exported to {heading:?}, and now goes to another column")

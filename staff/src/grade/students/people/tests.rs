@@ -1,21 +1,22 @@
 //! A match is certain, loose, or refused.
 
 use super::*;
+use course::Result;
 
-fn certain(student: usize) -> Result<Match, String> {
+fn certain(student: usize) -> Result<Match> {
     Ok(Match::certain([student]))
 }
 
-fn loose(student: usize) -> Result<Match, String> {
+fn loose(student: usize) -> Result<Match> {
     Ok(Match::loose([student]))
 }
 
-fn nobody() -> Result<Match, String> {
+fn nobody() -> Result<Match> {
     Ok(Match::default())
 }
 
-fn refused(students: &str) -> Result<Match, String> {
-    Err(format!("fits {students}"))
+fn refused(students: &str) -> Result<Match> {
+    Err(format!("fits {students}").into())
 }
 
 fn class(students: &[(&str, &str)]) -> People {

@@ -4,6 +4,7 @@ use super::Roster;
 use crate::grade::names::{are_identical, composed, letters, without_accents};
 use crate::grade::students::people::{Match, Person};
 use crate::grade::uploads::upload_names::{ExportedName, Service};
+use course::Result;
 use std::collections::BTreeMap;
 
 /// Moodle's words in English, German and Chinese.
@@ -36,7 +37,7 @@ pub(crate) fn is_late(status: &str) -> Option<bool> {
 
 impl Roster {
     /// Returns the students whom Moodle's name for a participant or a group identifies.
-    pub(super) fn owners_in_moodle(&self, uploader: &Person) -> Result<Match, String> {
+    pub(super) fn owners_in_moodle(&self, uploader: &Person) -> Result<Match> {
         let participant = self.participant_named(uploader);
         if !participant.is_nobody() && !participant.is_loose {
             return Ok(participant);
@@ -47,7 +48,8 @@ impl Roster {
             // A participant and a group both fit, and neither exactly.
             (false, _) if group.is_loose => {
                 let student = self.people.list(participant.students);
-                Err(format!("fits {student} and the group of {}", self.people.list(group.students)))
+                Err(format!("fits {student} and the group of {}", self.people.list(group.students))
+                    .into())
             }
             _ => Ok(group),
         }
@@ -77,7 +79,7 @@ impl Roster {
         (participant.is_nobody() || participant.is_loose) && !fits_no_group
     }
 
-    fn members_of(&self, name: &str) -> Result<Match, String> {
+    fn members_of(&self, name: &str) -> Result<Match> {
         let sought = letters(name);
         let is_similar = |group: &str| {
             let group = letters(group);
@@ -96,7 +98,7 @@ impl Roster {
         }
         if fitting.len() > 1 {
             let names = Vec::from_iter(fitting.keys().map(|group| format!("{group:?}")));
-            return Err(format!("fits the groups {}", names.join(" and ")));
+            return Err(format!("fits the groups {}", names.join(" and ")).into());
         }
         let members = fitting.into_values().flatten().copied();
         Ok(if is_loose { Match::loose(members) } else { Match::certain(members) })

@@ -11,6 +11,7 @@ use crate::grade::students::roster::{Roster, moodle};
 use crate::grade::uploads::class::Student;
 use crate::grade::uploads::gradescope::METADATA_FILE;
 use crate::grade::uploads::upload_names::{ExportedName, Service};
+use course::Result;
 use std::collections::BTreeSet;
 
 struct Matcher<'m> {
@@ -22,7 +23,7 @@ struct Matcher<'m> {
 }
 
 /// An upload without a student keeps the row that its name gave it.
-pub(super) fn assign(assigned: &mut Assigned, saved_rows: &SavedRows) -> Result<(), String> {
+pub(super) fn assign(assigned: &mut Assigned, saved_rows: &SavedRows) -> Result<()> {
     let SavedRows { people, roster, grades: saved, .. } = *saved_rows;
     let taken = saved.iter().map(|grade| lowercase(&grade.name)).collect();
     let mut matcher = Matcher { people, roster, taken, ambiguous: Vec::new() };
@@ -31,7 +32,8 @@ pub(super) fn assign(assigned: &mut Assigned, saved_rows: &SavedRows) -> Result<
         let list = matcher.ambiguous.join("\n");
         return Err(format!(
             "nothing was graded, because it is not clear whose these are:\n{list}"
-        ));
+        )
+        .into());
     }
     check_worksheet(&assigned.works, saved_rows)?;
     let works = assigned.works.iter().zip(&teams);
@@ -114,7 +116,7 @@ impl Doubts<'_> {
 }
 
 /// Refuses Moodle's worksheet of another assignment, which would get this one's points.
-fn check_worksheet(works: &[Work], saved_rows: &SavedRows) -> Result<(), String> {
+fn check_worksheet(works: &[Work], saved_rows: &SavedRows) -> Result<()> {
     let worksheet = saved_rows.roster.filter(|it| it.service == Some(Service::Moodle));
     let Some(worksheet) = worksheet else { return Ok(()) };
     let uploads = works.iter().map(|work| work.handed_in.exported_name());
@@ -126,7 +128,8 @@ fn check_worksheet(works: &[Work], saved_rows: &SavedRows) -> Result<(), String>
         None => Ok(()),
         Some(name) => Err(format!(
             "the roster lists none of the uploads, such as {name}: use this assignment's worksheet"
-        )),
+        )
+        .into()),
     }
 }
 
@@ -176,7 +179,7 @@ impl Matcher<'_> {
         team
     }
 
-    fn find_team(&self, Work { handed_in, .. }: &Work) -> Result<Team, String> {
+    fn find_team(&self, Work { handed_in, .. }: &Work) -> Result<Team> {
         let mut team = Team::default();
         for person in &handed_in.team {
             let found = self.people.find(&Clue::of_submitter(person))?;
@@ -208,7 +211,7 @@ impl Matcher<'_> {
 
 /// A name such as `cs_425_1001_raft` can be read as Canvas's or as one that a person chose. If the
 /// two readings find different students, neither counts.
-fn owners_of(handed_in: &Student, roster: &Roster) -> Result<Match, String> {
+fn owners_of(handed_in: &Student, roster: &Roster) -> Result<Match> {
     let as_exported = roster.owners_of(handed_in.exported_name())?;
     if !handed_in.only_resembles_canvas() {
         return Ok(as_exported);
@@ -220,7 +223,8 @@ fn owners_of(handed_in: &Student, roster: &Roster) -> Result<Match, String> {
     if as_chosen.is_nobody() {
         return Ok(as_exported);
     }
-    Err(format!("fits {}", roster.people.list([as_exported.students, as_chosen.students].concat())))
+    Err(format!("fits {}", roster.people.list([as_exported.students, as_chosen.students].concat()))
+        .into())
 }
 
 fn advice_for_ambiguous(handed_in: &Student, roster: Option<&Roster>) -> String {

@@ -8,7 +8,7 @@ use crate::grade::students::clue::Clue;
 use crate::grade::students::people::{Match, People, Person};
 use crate::grade::students::roster::Roster;
 use crate::grade::uploads::upload_names::{ExportedName, Service};
-use course::Part;
+use course::{Part, Result};
 use std::collections::BTreeMap;
 
 pub(super) struct SavedRows<'s> {
@@ -26,7 +26,7 @@ impl SavedRows<'_> {
         &self,
         continued: &BTreeMap<&str, usize>,
         notices: &mut Vec<String>,
-    ) -> Result<BTreeMap<usize, String>, String> {
+    ) -> Result<BTreeMap<usize, String>> {
         let mut by_owner: BTreeMap<usize, Vec<&Grade>> = BTreeMap::new();
         let mut others = Vec::new();
         let mut loose = Vec::new();
@@ -68,7 +68,7 @@ impl SavedRows<'_> {
         owner: usize,
         mut grades: Vec<&Grade>,
         notices: &mut Vec<String>,
-    ) -> Result<String, String> {
+    ) -> Result<String> {
         // Prefer a row with points for this command's parts, then one that names its student.
         grades.sort_by_key(|grade| (!self.has_these_parts(grade), grade.student.is_none()));
         let name = &grades[0].name;
@@ -79,7 +79,8 @@ impl SavedRows<'_> {
                 return Err(format!(
                     "{both}, and both have points for this command's parts: move the folder of \
                      the one that should not count out of OUT"
-                ));
+                )
+                .into());
             }
             notices.push(format!("{both}, and this command uses the first"));
         }
@@ -90,7 +91,7 @@ impl SavedRows<'_> {
         self.parts.iter().any(|part| grade.part(&part.name).is_some())
     }
 
-    fn owner_of(&self, grade: &Grade) -> Result<Match, String> {
+    fn owner_of(&self, grade: &Grade) -> Result<Match> {
         let Some(student) = &grade.student else { return self.owner_by_name(grade) };
         let mut found = self.people.find(&Clue::of_person(student));
         if found.as_ref().is_ok_and(Match::is_nobody) {
@@ -140,7 +141,7 @@ impl SavedRows<'_> {
         named.next().filter(|_| named.next().is_none())
     }
 
-    fn owner_by_name(&self, grade: &Grade) -> Result<Match, String> {
+    fn owner_by_name(&self, grade: &Grade) -> Result<Match> {
         if grade.is_unreadable()
             && let Some(owner) = self.owner_by_folder(grade)
         {
@@ -149,7 +150,7 @@ impl SavedRows<'_> {
         let Some(roster) = self.roster else { return Ok(Match::default()) };
         if roster.is_of_group(&grade.name) {
             let advice = "grade its upload with the roster, and then remove this row's folder";
-            return Err(format!("is named after a group ({advice})"));
+            return Err(format!("is named after a group ({advice})").into());
         }
         let owner = roster.owners_of(&grade.name)?;
         match ExportedName::parse(&grade.name).filter(|it| it.service == Service::Moodle) {

@@ -3,7 +3,7 @@
 
 use super::{RESTRICTED_CRATES, restrict_handout};
 use crate::sample::Folder;
-use course::{Course, dependencies, student_crates};
+use course::{Course, Result, dependencies, student_crates};
 use handout::files::root;
 use handout::through::Through;
 use handout::tree;
@@ -93,11 +93,11 @@ impl Compiler {
     }
 
     /// Compiles a submission of one file.
-    fn submission(&self, text: &str) -> Result<(), String> {
+    fn submission(&self, text: &str) -> Result<()> {
         self.run("raft", text, &["std=libsubmission_std.rmeta", "labrt=libsubmission_labrt.rmeta"])
     }
 
-    fn run(&self, name: &str, text: &str, with: &[&str]) -> Result<(), String> {
+    fn run(&self, name: &str, text: &str, with: &[&str]) -> Result<()> {
         let file = format!("{name}.rs");
         self.0.write(&file, text);
         let mut rustc = Command::new("rustc");
@@ -110,7 +110,7 @@ impl Compiler {
         rustc.args(with.iter().flat_map(|with| ["--extern", with]));
         let output = rustc.output().expect("cannot run the compiler");
         let said = String::from_utf8_lossy(&output.stderr).into_owned();
-        if output.status.success() { Ok(()) } else { Err(said) }
+        if output.status.success() { Ok(()) } else { Err(said.into()) }
     }
 }
 
@@ -124,11 +124,11 @@ fn every_way_out_is_an_error_of_the_compiler_at_its_line() {
     let compiler = Compiler::new();
     for way_out in WAYS_OUT {
         let said = compiler.submission(&format!("//! A file.\n{way_out}")).expect_err(way_out);
-        assert!(said.contains("--> raft.rs:2:"), "{way_out}: {said}");
+        assert!(said.message.contains("--> raft.rs:2:"), "{way_out}: {said}");
     }
     let hidden = "macro_rules! m { (. $u:tt) => { $u extern \"C\" { safe fn getpid() -> i32; } } }";
     let said = compiler.submission(&format!("{hidden}\nm!(.unsafe);")).expect_err("unsafe code");
-    assert!(said.contains("unsafe"), "{said}");
+    assert!(said.message.contains("unsafe"), "{said}");
 }
 
 /// The runner's warnings predict the compiler from a list of names.

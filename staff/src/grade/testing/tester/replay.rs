@@ -2,8 +2,7 @@
 
 use super::Tester;
 use crate::grade::testing::evidence::FailedRun;
-use course::{Mode, Run};
-use handout::files::about;
+use course::{Mode, Result, Run, about};
 use handout::tree::Tree;
 use std::fs;
 use std::path::Path;
@@ -16,7 +15,7 @@ impl Tester<'_> {
         sources: &Tree,
         run: &FailedRun,
         record: Option<&Path>,
-    ) -> Result<(Run, String), String> {
+    ) -> Result<(Run, String)> {
         self.install(sources)?;
         let seed = format!("SEED={}", run.seed);
         let mut words = match (record, run.mode) {
@@ -45,7 +44,7 @@ impl Tester<'_> {
         let text = |bytes| String::from_utf8_lossy(bytes).trim_end().to_owned();
         match results.runs(&run.test).first() {
             Some(again) => Ok((again.clone(), text(&output.stdout))),
-            None => Err(format!("the run could not be repeated:\n{}", text(&output.stderr))),
+            None => Err(format!("the run could not be repeated:\n{}", text(&output.stderr)).into()),
         }
     }
 }

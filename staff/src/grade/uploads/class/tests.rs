@@ -4,9 +4,10 @@ use super::{Student, read, student_names};
 use crate::grade::sample::{raw_tar_gz, zip};
 use crate::grade::uploads::submission::SubmissionError;
 use crate::sample::Folder;
+use course::Result;
 use std::path::PathBuf;
 
-fn class(folder: &Folder, paths: &[&str]) -> Result<Vec<Student>, String> {
+fn class(folder: &Folder, paths: &[&str]) -> Result<Vec<Student>> {
     read(&paths.iter().map(|path| folder.at(path)).collect::<Vec<_>>(), &|_, _| Ok(false))
         .map(|it| it.students)
 }
@@ -31,16 +32,16 @@ fn submissions_are_told_apart_by_what_differs_in_their_paths() {
     assert_eq!(of(&["/c/1/bob/raft", "/c/2/eve/raft"]), ["1-bob", "2-eve"]);
     assert_eq!(of(&["/c/dave", "/c/dave.zip"]), ["dave", "dave.zip"]);
     let problem = names(&["/a/bob", "/a/bob"]).expect_err("the paths are the same");
-    assert_eq!(problem, "/a/bob and /a/bob are both called \"bob\": rename one");
+    assert_eq!(problem.message, "/a/bob and /a/bob are both called \"bob\": rename one");
     let problem = names(&["/a/bob", "/a/grades.csv"]).expect_err("the table has this name");
-    assert!(problem.starts_with("/a/grades.csv has the name of a table"), "{problem}");
+    assert!(problem.message.starts_with("/a/grades.csv has the name of a table"), "{problem}");
 }
 
 #[test]
 fn a_path_that_is_not_there_is_an_error_and_no_student() {
     let folder = Folder::with(&["alice/raft/src/lib.rs"]);
     let problem = class(&folder, &["alice", "alcie"]).expect_err("`alcie` does not exist");
-    assert!(problem.contains("alcie: No such file or directory"), "{problem}");
+    assert!(problem.message.contains("alcie: No such file or directory"), "{problem}");
 }
 
 #[test]
@@ -56,7 +57,7 @@ fn paths_with_blanks_are_found_however_make_splits_them() {
         assert_eq!(summary(&students), [("Al Li (1)", true), ("eve", true)], "{words:?}");
     }
     let problem = class(&folder, &["Al"]).expect_err("`Al` is only the beginning of a name");
-    assert!(problem.contains("Al: No such file"), "{problem}");
+    assert!(problem.message.contains("Al: No such file"), "{problem}");
 }
 
 #[test]

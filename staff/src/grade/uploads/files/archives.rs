@@ -5,6 +5,7 @@ use super::{SubmittedFile, SubmittedFiles, UNSUPPORTED_ARCHIVE_MESSAGE, archive_
 use super::{archive_or_nothing, classify_unread_file, is_left_out};
 use super::{is_source_or_manifest, record_if_of_kit, record_skipped};
 use crate::grade::uploads::name_encoding::decode_or_escape;
+use course::Result;
 use flate2::read::MultiGzDecoder;
 use std::cell::Cell;
 use std::io::{self, Cursor, Read, Seek};
@@ -56,8 +57,8 @@ pub(super) fn unpack(
     place: &Path,
     budget: &UnpackBudget,
     files: &mut SubmittedFiles,
-) -> Result<(), String> {
-    Unpacker { budget, files, depth: 0 }.unpack_any_format(from, place).map_err(describe)
+) -> Result<()> {
+    Ok(Unpacker { budget, files, depth: 0 }.unpack_any_format(from, place).map_err(describe)?)
 }
 
 fn describe(why: io::Error) -> String {
@@ -153,7 +154,10 @@ impl Unpacker<'_> {
             let length = bytes.len() as u64;
             self.depth += 1;
             let unpacked = match self.depth > MAX_ARCHIVE_DEPTH {
-                true => Err(format!("is nested in {MAX_ARCHIVE_DEPTH} other archives: unpack it")),
+                true => {
+                    Err(format!("is nested in {MAX_ARCHIVE_DEPTH} other archives: unpack it")
+                        .into())
+                }
                 false => self.unpack_nested(bytes, &path),
             };
             self.depth -= 1;
@@ -170,7 +174,7 @@ impl Unpacker<'_> {
 
     /// Unpacks an archive in an archive, which may be one student's in the export of a class. It
     /// may use half of what is left, so that it cannot keep the others from being read.
-    fn unpack_nested(&mut self, bytes: Vec<u8>, path: &Path) -> Result<(), String> {
+    fn unpack_nested(&mut self, bytes: Vec<u8>, path: &Path) -> Result<()> {
         let UnpackBudget { unpack_bytes_left, memory_bytes_left, .. } = self.budget;
         let share = UnpackBudget::new(unpack_bytes_left.get() / 2, memory_bytes_left.get() / 2);
         let mut nested = Unpacker { budget: &share, files: self.files, depth: self.depth };
@@ -185,7 +189,7 @@ impl Unpacker<'_> {
             let work = unpack_share - share.unpack_bytes_left.get();
             unpack_bytes_left.set(unpack_bytes_left.get() - work);
         }
-        unpacked
+        Ok(unpacked?)
     }
 
     fn read_into_memory(&self, inner: impl Read) -> io::Result<Vec<u8>> {

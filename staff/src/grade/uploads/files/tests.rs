@@ -4,12 +4,13 @@
 use super::archives::{UnpackBudget, sanitize_archive_path, unpack};
 use super::{SubmittedFile, SubmittedFiles, entries_within};
 use crate::grade::sample::{tar_gz, zip};
+use course::Result;
 use std::io::Cursor;
 use std::path::{Path, PathBuf};
 
 const SOURCE: (&str, &[u8]) = ("my raft/raft/src/lib.rs", b"mod log;");
 
-fn unpacked(bytes: Vec<u8>, limits: &UnpackBudget) -> Result<SubmittedFiles, String> {
+fn unpacked(bytes: Vec<u8>, limits: &UnpackBudget) -> Result<SubmittedFiles> {
     let mut files = SubmittedFiles::new();
     unpack(Cursor::new(bytes), Path::new(""), limits, &mut files).map(|()| files)
 }
@@ -39,8 +40,10 @@ fn deflate64_is_read_and_another_method_or_damage_is_named() {
     let files = read(archive).expect("a valid archive");
     let source = SubmittedFile::Text("mod log;\n".repeat(100).as_bytes().into());
     assert_eq!(files[Path::new("raft/src/lib.rs")], source);
-    assert!(read(include_bytes!("bzip2.zip")).unwrap_err().contains("compressed with bzip2"));
-    assert!(read(&archive[..60]).unwrap_err().starts_with("cannot be unpacked"));
+    assert!(
+        read(include_bytes!("bzip2.zip")).unwrap_err().message.contains("compressed with bzip2")
+    );
+    assert!(read(&archive[..60]).unwrap_err().message.starts_with("cannot be unpacked"));
 }
 
 #[test]
@@ -62,7 +65,7 @@ fn an_archive_that_unpacks_to_too_much_is_refused_with_the_limit() {
     assert!(skipped.len() < MIB / 10);
     let problem = |archive: &[u8], (unpacked_mib, kept_mib): (usize, usize)| {
         let limits = UnpackBudget::new((unpacked_mib * MIB) as u64, (kept_mib * MIB) as u64);
-        unpacked(archive.to_vec(), &limits).expect_err("the archive is too large")
+        unpacked(archive.to_vec(), &limits).expect_err("the archive is too large").message
     };
     let all = "cannot be unpacked: it has more than 2 MiB of files";
     assert_eq!(problem(&skipped, (2, 2)), all);
@@ -78,7 +81,7 @@ fn what_is_damaged_or_no_archive_is_refused_whole() {
     half.truncate(half.len() / 2);
     let why =
         unpacked(half.clone(), &UnpackBudget::for_size(0)).expect_err("the archive is damaged");
-    assert!(why.starts_with("cannot be unpacked: "), "{why}");
+    assert!(why.message.starts_with("cannot be unpacked: "), "{why}");
     let files =
         unpacked(zip(&[("a.tgz", &half)]), &UnpackBudget::for_size(0)).expect("a valid zip");
     assert!(
@@ -87,7 +90,7 @@ fn what_is_damaged_or_no_archive_is_refused_whole() {
     );
     let why =
         unpacked(b"Rar!\x1a\x07".to_vec(), &UnpackBudget::for_size(0)).expect_err("unsupported");
-    assert!(why.starts_with("is an archive in an unsupported format: unpack it"), "{why}");
+    assert!(why.message.starts_with("is an archive in an unsupported format: unpack it"), "{why}");
 }
 
 #[test]
@@ -126,6 +129,6 @@ fn the_kit_takes_no_memory_and_a_limit_of_the_class_blames_no_upload() {
         };
         let files = read("my raft/kit/labrt/src/lib.rs").expect("the class fits");
         assert!(names.iter().all(|name| files[Path::new(name)] == SubmittedFile::Folder));
-        assert!(read("my raft/raft/src/log.rs").unwrap_err().ends_with("MiB of sources"));
+        assert!(read("my raft/raft/src/log.rs").unwrap_err().message.ends_with("MiB of sources"));
     }
 }

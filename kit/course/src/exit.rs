@@ -1,10 +1,10 @@
-//! The exit codes of `lab`, for scripts and graders. `lab help` lists them from here, and a test
+//! The exit codes of the kit's programs, for scripts and graders. `lab help` lists them, and a test
 //! compares docs/results.md with them. `make` turns every failure into its own exit code 2.
 
 use labos::signal::SIGINT;
-use std::io;
+use serde::{Deserialize, Serialize};
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Exit {
     Passed,
     Failed,
@@ -63,42 +63,15 @@ impl Exit {
     }
 }
 
-/// The reason why nothing was run, with the exit code for it.
-#[derive(Debug)]
-pub struct CommandError {
-    pub exit: Exit,
-    pub message: String,
-}
-
-impl CommandError {
-    pub fn kit_fault(message: String) -> CommandError {
-        CommandError { exit: Exit::KitFault, message }
-    }
-}
-
-/// A message without an exit code reports a mistake on the command line.
-impl From<String> for CommandError {
-    fn from(message: String) -> CommandError {
-        CommandError { exit: Exit::Usage, message }
-    }
-}
-
-/// An I/O error is not the solution's fault.
-impl From<io::Error> for CommandError {
-    fn from(error: io::Error) -> CommandError {
-        CommandError { exit: Exit::KitFault, message: error.to_string() }
-    }
-}
-
 #[test]
 fn each_exit_code_and_each_word_of_a_run_is_documented() {
-    let page = std::fs::read_to_string(course::root().join("docs/results.md")).expect("readable");
+    let page = std::fs::read_to_string(crate::root().join("docs/results.md")).expect("readable");
     let rows = page.lines().filter(|line| line.starts_with('|')).map(|row| row.trim_matches('|'));
     let rows: Vec<Vec<&str>> = rows.map(|row| row.split('|').map(str::trim).collect()).collect();
     let exits = Exit::ALL.iter().map(|exit| {
         vec![exit.code().to_string(), format!("`{}`", exit.name()), exit.meaning().into()]
     });
-    let words = course::RunVerdict::ALL.iter();
+    let words = crate::RunVerdict::ALL.iter();
     let words = words.map(|(verdict, word)| vec![format!("`{verdict}`"), format!("`{word}`")]);
     for row in exits.chain(words) {
         let is_there = rows.iter().any(|cells| cells.get(..row.len()).is_some_and(|it| it == row));
