@@ -34,9 +34,7 @@ fn each_handout_is_its_edition_on_the_same_kit() {
         }
     }
     kit.retain(|_, versions| versions.len() > 1);
-    let of_edition = ["kit/real-cluster/Cargo.toml", "kit/scenario/src/built_in.rs"];
-    assert_eq!(Vec::from_iter(kit.keys()), of_edition.map(Path::new));
-    assert!(kit.values().flatten().any(|source| source.contains("ALL: [Part; 13]")));
+    assert_eq!(Vec::from_iter(kit.keys()), [Path::new("kit/real-cluster/Cargo.toml")]);
 }
 
 /// The handout has one table, in which only programs and functions have other names. A bare one

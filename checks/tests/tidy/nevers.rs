@@ -10,7 +10,7 @@ const ONLY: [(&str, &[&str]); 11] = [
     ("trace", &[]),
     ("linear", &[]),
     ("course", &["labos"]),
-    ("scenario", &[]),
+    ("scenario", &["course"]),
     ("invariants", &["course", "trace-text", "trace"]),
     ("transitions", &["course", "trace-text", "trace"]),
     ("labdisk", &["labos", "labrt", "trace"]),

@@ -5,13 +5,12 @@ use crate::workspace::EDITIONS;
 use checks::tree::{Source, assert_tidy, sources};
 
 /// The starts of the paths that may have names, each with the reason.
-const EXCEPTIONS: [(&str, &str); 6] = [
+const EXCEPTIONS: [(&str, &str); 5] = [
     ("kit/course/src/ids.rs", "`claim` translates the rows"),
-    ("kit/course/src/legacy.rs", "only the length of a name counts"),
+    ("kit/course/src/cause/texts.rs", "only the length of a name counts"),
     ("kit/course/src/part_key.rs", "the keys"),
     ("kit/lab/src/sample.rs", "only unit tests use it"),
     ("kit/invariants/src/rule.rs", "only the default edition has the rules on shards"),
-    ("kit/scenario/src/built_in.rs", "each handout has its own"),
 ];
 
 #[test]

@@ -1,7 +1,9 @@
 //! The cause of a failure, as data. Grouping, shrinking, hints and the zoo use it, so that messages
 //! are only for people.
 
-use crate::{CauseId, legacy};
+mod texts;
+
+use crate::CauseId;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -67,7 +69,7 @@ impl Cause {
             }
             _ => {
                 let at = place.map(|place| format!("panicked at {place}: ")).unwrap_or_default();
-                let suspect = legacy::panic_suspect(place.unwrap_or_default(), message);
+                let suspect = texts::panic_suspect(place.unwrap_or_default(), message);
                 Cause {
                     suspects: suspect.iter().map(|id| id.as_str().to_owned()).collect(),
                     ..Cause::new(CauseKind::Panic, CauseId::Panic, at + message)

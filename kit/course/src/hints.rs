@@ -1,8 +1,8 @@
 //! Reads the hints on a part's page. A hint is a bullet below a step, or a point of the section
 //! `hints`, as in a bare workspace. It may end with a comment such as `<!-- hint 3: step_6_a -->`.
 
-use crate::legacy::split_hint_numbers;
 use crate::points;
+use crate::stored::split_hint_numbers;
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Hint {

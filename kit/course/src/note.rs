@@ -137,7 +137,7 @@ impl fmt::Display for MissingFact {
 /// Stores notes as two lists in the same order: `notes` has the texts, and `note_ids` the rest.
 pub(crate) mod two_lists {
     use super::Note;
-    use crate::legacy;
+    use crate::stored;
     use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
     #[derive(Serialize, Deserialize)]
@@ -156,7 +156,7 @@ pub(crate) mod two_lists {
     pub(crate) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<Note>, D::Error> {
         let Lists { notes, note_ids } = Lists::deserialize(from)?;
         if notes.len() != note_ids.len() {
-            return Ok(notes.into_iter().map(legacy::note).collect());
+            return Ok(notes.into_iter().map(stored::note).collect());
         }
         Ok(notes.into_iter().zip(note_ids).map(|(text, note)| Note { text, ..note }).collect())
     }

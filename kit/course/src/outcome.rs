@@ -73,6 +73,9 @@ impl fmt::Display for PassedLine {
 pub struct FailedAt {
     /// When the test failed, in seconds since it began.
     pub seconds: f64,
+    /// The first line of the message in its parts, if a check has failed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub evidence: Option<crate::Evidence>,
     /// The rest of the message, without its first line and the servers. It shows the evidence.
     pub shown_by: String,
     /// The servers as the test last saw them, one line per server.

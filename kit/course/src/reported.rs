@@ -1,6 +1,6 @@
 //! How a test's process reports a run to the process that started it, as JSON.
 
-use crate::{FailedAt, Run, legacy};
+use crate::{FailedAt, Run, stored};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
 /// The exit code of a test process that cannot write its outcome, which is not the solution's fault
@@ -44,13 +44,13 @@ pub(crate) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Run, D::
              kit that wrote it"
         )));
     }
-    let legacy_cause = legacy::cause_of_outcome(&value);
+    let stored_cause = stored::cause_of_outcome(&value);
     let reported = serde_json::from_value(value).map_err(de::Error::custom)?;
     let Reported::<Run, FailedAt> { run, report, failed_at, .. } = reported;
-    Ok(Run {
-        cause: run.cause.or(legacy_cause),
-        report: report.unwrap_or_default(),
-        failed_at: failed_at.map(legacy::with_waiting_threads),
-        ..run
-    })
+    let run = Run { cause: run.cause.or(stored_cause), report: report.unwrap_or_default(), ..run };
+    let failed_at = failed_at.map(|mut failed_at| {
+        failed_at.evidence = failed_at.evidence.or_else(|| stored::evidence(&run));
+        stored::with_waiting_threads(failed_at)
+    });
+    Ok(Run { failed_at, ..run })
 }

@@ -1,7 +1,6 @@
 //! The record of one run of a test. The test's process begins it, `lab` completes it and writes it
 //! to its results (`--json`), and `staff` reads it from there.
 
-use crate::legacy;
 use crate::{
     Cause, CauseId, CauseKind, FailedAt, MissingFact, Note, PassedLine, RaceSearch, Reached, Seeds,
     Simulated, WakeupDelays,
@@ -186,7 +185,7 @@ impl Run {
         let what = self.what.as_deref().unwrap_or_default();
         match (&self.cause, self.verdict) {
             (Some(cause), RunVerdict::Fail | RunVerdict::Crash) => cause.clone(),
-            (None, RunVerdict::Fail) => legacy::cause(what),
+            (None, RunVerdict::Fail) => Cause::of_text(what),
             (_, verdict) => {
                 let (id, headline) = (verdict.as_str().to_owned(), what.to_owned());
                 Cause { kind: CauseKind::Aborted, id, headline, ..Cause::default() }
@@ -252,8 +251,12 @@ impl Run {
             CauseKind::Check if CauseId::from_id(&id).is_some_and(is_property) => "not met",
             _ => return None,
         };
-        let evidence = self.what.as_ref().and_then(|what| legacy::evidence(what, &headline));
-        Some((format!("{mark}: {headline}"), evidence))
+        Some((format!("{mark}: {headline}"), self.after_claim(&headline)))
+    }
+
+    /// The rest of the message, if it begins with this claim.
+    pub(crate) fn after_claim(&self, claim: &str) -> Option<&str> {
+        self.what.as_ref()?.strip_prefix(claim)?.strip_prefix(": ")
     }
 
     /// The key by which failures are grouped: the run's word, then [`Cause::key`].

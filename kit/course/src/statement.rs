@@ -1,7 +1,18 @@
 //! States a failure in two parts: what the test has observed, and what it has expected.
 
-use crate::{CauseId, Run, legacy};
+use crate::{CauseId, Run};
+use serde::{Deserialize, Serialize};
 use std::fmt;
+
+/// What a failed check has said, without the claim of its id.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Evidence {
+    pub observed: String,
+    /// The place in the paper or in the lab that demands something else.
+    pub source: Option<String>,
+    /// An earlier violation that did not fail the test, but may be the reason.
+    pub earlier: Option<String>,
+}
 
 /// The message of a failure, in the parts that a diagnosis shows.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -24,15 +35,18 @@ impl Statement {
         let cause = run.failure_cause();
         let expected = CauseId::from_id(&cause.id).and_then(|id| Some((id, expectation(id)?)));
         let Some((id, expected)) = expected else { return Some(plain(message.to_owned())) };
-        let evidence = legacy::evidence(message, id.claim()).unwrap_or(message);
-        let (evidence, earlier) = legacy::without_suspicion(evidence);
-        let (observed, source) = legacy::without_source(evidence);
+        // The results store only the whole message.
+        let whole = || {
+            let observed = run.after_claim(id.claim()).unwrap_or(message).to_owned();
+            Evidence { observed, ..Evidence::default() }
+        };
+        let Evidence { observed, source, earlier } =
+            run.failed_at.as_ref().and_then(|it| it.evidence.clone()).unwrap_or_else(whole);
         let expected = match source {
             Some(source) => format!("{expected} ({source})"),
             None => expected.to_owned(),
         };
-        let earlier = earlier.map(str::to_owned);
-        Some(Statement { observed: observed.to_owned(), expected: Some(expected), earlier })
+        Some(Statement { observed, expected: Some(expected), earlier })
     }
 }
 
@@ -93,13 +107,16 @@ mod tests {
     use crate::{Cause, CauseKind, RunVerdict};
 
     fn stated(id: CauseId, evidence: &str) -> Statement {
+        Statement::of(&failed(id, evidence)).expect("a message")
+    }
+
+    fn failed(id: CauseId, evidence: &str) -> Run {
         let what = match id.claim() {
             "" => evidence.to_owned(),
             claim => format!("{claim}: {evidence}"),
         };
         let cause = Some(Cause::new(CauseKind::Check, id, id.claim()));
-        let run = Run { verdict: RunVerdict::Fail, what: Some(what), cause, ..Run::default() };
-        Statement::of(&run).expect("a message")
+        Run { verdict: RunVerdict::Fail, what: Some(what), cause, ..Run::default() }
     }
 
     #[test]
@@ -119,16 +136,12 @@ mod tests {
 
     #[test]
     fn the_section_of_the_paper_belongs_to_the_expectation() {
-        let statement = stated(CauseId::OneVotePerTerm, "S0 voted twice (5.2; figure 2: votedFor)");
-        let expected = "S0 voted twice. Expected: one vote a term (5.2; figure 2: votedFor)";
-        assert_eq!(statement.to_string(), expected);
-    }
-
-    #[test]
-    fn a_suspicion_is_not_a_part_of_the_observation() {
-        let statement = stated(CauseId::ClerkAnswered, "it waits; before that, S1 deleted a shard");
-        assert_eq!(statement.observed, "it waits");
-        assert_eq!(statement.earlier.as_deref(), Some("S1 deleted a shard"));
+        let (source, earlier) = (Some("5.2".into()), Some("S1 crashed".into()));
+        let evidence = Some(Evidence { observed: "S0 voted twice".into(), source, earlier });
+        let failed_at = Some(crate::FailedAt { evidence, ..Default::default() });
+        let run = Run { failed_at, ..failed(CauseId::OneVotePerTerm, "other words") };
+        let expected = "S0 voted twice; before that, S1 crashed. Expected: one vote a term (5.2)";
+        assert_eq!(Statement::of(&run).expect("a message").to_string(), expected);
     }
 
     #[test]

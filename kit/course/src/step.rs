@@ -1,7 +1,7 @@
 //! The steps in which a learner builds a part of the guided handout. The part's page has the words
 //! of each step, under the same number.
 
-use crate::{Part, edition, legacy};
+use crate::{Part, edition, stored};
 use serde::Deserialize;
 
 /// A row `[[part.step]]`.
@@ -39,7 +39,7 @@ impl Part {
         self.step_rows.clone().unwrap_or_else(|| {
             let page = edition().page_of(self, "docs").map(|path| edition().read_page(&path));
             let page = page.transpose().inspect_err(|why| eprintln!("NOTICE: {why}"));
-            legacy::steps_on(&page.ok().flatten().unwrap_or_default())
+            stored::steps_on(&page.ok().flatten().unwrap_or_default())
         })
     }
 

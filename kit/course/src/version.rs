@@ -18,12 +18,6 @@ pub(crate) fn can_replay(version: &str) -> bool {
     release.is_some_and(|release| release.chars().all(|it| it.is_ascii_digit() || it == '.'))
 }
 
-/// Returns the year and the number of a version such as `2026.5, edition 2026`.
-pub fn release_of(version: &str) -> Option<(u32, u32)> {
-    let (year, number) = version.split(',').next()?.split_once('.')?;
-    Some((year.parse().ok()?, number.parse().ok()?))
-}
-
 /// Formats a seed for the report of a failure. The seed reproduces the run only with the same code
 /// and this version of the kit.
 pub fn seed_with_version(seed: u64) -> String {

@@ -1,6 +1,6 @@
 //! A failed check with the id of its cause.
 
-use course::{Cause, CauseId, CauseKind};
+use course::{Cause, CauseId, CauseKind, Evidence};
 use invariants::BrokenInvariant;
 use std::fmt;
 use std::time::Duration;
@@ -30,10 +30,22 @@ pub(crate) struct Details {
     /// Whether the cause, with its place, comes from the process of a server.
     pub(crate) is_from_host: bool,
     pub(crate) message: String,
+    /// The parts of the message, each of which may have several lines.
+    said: Evidence,
     pub(crate) evidence: Vec<u64>,
     pub(crate) index: Option<u64>,
     pub(crate) leader_statuses: Vec<String>,
     pub(crate) missed_limit: Option<Duration>,
+}
+
+impl Details {
+    /// The parts of the message's first line.
+    pub(crate) fn said_first(&self) -> Evidence {
+        let first = |text: &str| text.lines().next().unwrap_or_default().to_owned();
+        let Evidence { observed, source, earlier } = &self.said;
+        let earlier = earlier.as_deref().filter(|_| !observed.contains('\n')).map(first);
+        Evidence { observed: first(observed), source: source.clone(), earlier }
+    }
 }
 
 impl CheckFailure {
@@ -41,22 +53,23 @@ impl CheckFailure {
     pub fn new(id: CauseId, text: impl Into<String>) -> CheckFailure {
         let text = text.into();
         let (headline, message) = match id.claim() {
-            "" => (text.lines().next().unwrap_or_default().to_owned(), text),
+            "" => (text.lines().next().unwrap_or_default().to_owned(), text.clone()),
             claim => (claim.to_owned(), format!("{claim}: {text}")),
         };
-        CheckFailure::with_cause(Cause::new(CauseKind::Check, id, headline), message)
+        CheckFailure::with_cause(Cause::new(CauseKind::Check, id, headline), message, text)
     }
 
     /// The failure of a solution that lacks something which no `todo!` marks.
     pub(crate) fn of_open_task(id: CauseId, text: String) -> CheckFailure {
-        CheckFailure::with_cause(Cause::new(CauseKind::OpenTask, id, &text), text)
+        CheckFailure::with_cause(Cause::new(CauseKind::OpenTask, id, &text), text.clone(), text)
     }
 
-    fn with_cause(cause: Cause, message: String) -> CheckFailure {
+    fn with_cause(cause: Cause, message: String, observed: String) -> CheckFailure {
         let (evidence, index, leader_statuses, names_a_rule) = Default::default();
         CheckFailure(Box::new(Details {
             cause,
             message,
+            said: Evidence { observed, ..Evidence::default() },
             evidence,
             index,
             leader_statuses,
@@ -108,7 +121,17 @@ impl CheckFailure {
     #[must_use]
     pub fn with_details(mut self, details: &str) -> CheckFailure {
         let is_first = self.0.message == self.0.cause.headline;
-        self.0.message += &format!("{} {details}", if is_first { ':' } else { ';' });
+        let more = format!("{} {details}", if is_first { ':' } else { ';' });
+        self.0.message += &more;
+        self.0.said.observed += &more;
+        self
+    }
+
+    /// Names the place in the paper that demands something else, such as `figure 4`.
+    #[must_use]
+    pub fn with_source(mut self, source: &str) -> CheckFailure {
+        self.0.message += &format!(" ({source})");
+        self.0.said.source = Some(source.to_owned());
         self
     }
 
@@ -116,6 +139,7 @@ impl CheckFailure {
     #[must_use]
     pub(crate) fn with_suspect(mut self, suspect: BrokenInvariant) -> CheckFailure {
         self.0.message += &format!("; before that, {}", suspect.what);
+        self.0.said.earlier = Some(suspect.what);
         self.0.cause.suspects.push(suspect.invariant.as_str().to_owned());
         self.with_evidence(suspect.evidence)
     }
@@ -148,7 +172,8 @@ impl CheckFailure {
 impl From<BrokenInvariant> for CheckFailure {
     fn from(broken: BrokenInvariant) -> CheckFailure {
         let cause = Cause::new(CauseKind::Check, broken.invariant, broken.invariant.claim());
-        let mut failure = CheckFailure::with_cause(cause, broken.to_string());
+        let mut failure = CheckFailure::with_cause(cause, broken.to_string(), broken.what);
+        failure.0.said.source = Some(broken.invariant.source().to_owned());
         failure.0.names_a_rule = true;
         failure.with_evidence(broken.evidence).at_index(broken.index)
     }

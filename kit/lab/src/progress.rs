@@ -11,7 +11,7 @@ use crate::run::results::Results;
 use crate::run::unit_tests::UnitFailure;
 use crate::select::SelectedTest;
 use crate::sources::code_of;
-use course::{Cause, MAKE, Mode, Part, Run, RunVerdict, edition, legacy, root};
+use course::{Cause, MAKE, Mode, Part, Run, RunVerdict, edition, root};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fs;
@@ -360,7 +360,7 @@ impl Progress {
     pub fn failure_of(&self, test: &str) -> Option<Cause> {
         match self.of(test)? {
             Last::Failed { cause: Some(cause), .. } => Some(Cause::clone(cause)),
-            Last::Failed { what, .. } => Some(legacy::cause(what)),
+            Last::Failed { what, .. } => Some(Cause::of_text(what)),
             Last::Passed => None,
         }
     }

@@ -9,7 +9,6 @@ use scenario::{Part, Scenario};
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
-use std::sync::LazyLock;
 use std::time::SystemTime;
 
 const FOLDER: &str = "scenarios";
@@ -26,17 +25,6 @@ const MAX_NAME_LENGTH: usize = 60;
 
 /// The endings of the copies that editors and Git leave.
 const BACKUP_ENDINGS: [&str; 7] = ["~", ".bak", ".old", ".orig", ".rej", ".save", ".swp"];
-
-static PARTS: LazyLock<scenario::Edition> = LazyLock::new(|| {
-    let edition = edition();
-    let other_names = edition.outline.other_names.iter();
-    let other_names = other_names.map(|(theirs, ours)| (theirs.as_str(), ours.as_str()));
-    let mut parts = scenario::Edition::new(edition.name(), other_names.collect());
-    for part in &edition.course.parts {
-        parts.add(&part.name, part.scenarios.as_deref(), part.servers);
-    }
-    parts
-});
 
 /// The part of a scenario, the name of its test, and its file.
 type ValidFile = (Part, String, PathBuf);
@@ -104,10 +92,10 @@ pub fn add_to(course: &mut Course, workspace: &Path) -> Vec<InvalidFile> {
             &mut Vec::new(),
         ));
     }
-    for part in PARTS.parts() {
+    for part in scenario::edition().parts() {
         course.add_scenarios(part.name, take_files_of(part, &mut valid));
     }
-    for part in PARTS.parts() {
+    for part in scenario::edition().parts() {
         course.add_examples(part.name, take_files_of(part, &mut examples));
     }
     invalid
@@ -168,7 +156,8 @@ fn take_files_of(part: &Part, files: &mut Vec<ValidFile>) -> Vec<(String, PathBu
 impl InvalidFile {
     /// `problem` fits after the file's path and a colon.
     fn new(name: String, file: &Path, problem: &str) -> InvalidFile {
-        let part = read_start(file).ok().and_then(|bytes| PARTS.part_named_in(&bytes));
+        let part =
+            read_start(file).ok().and_then(|bytes| scenario::edition().part_named_in(&bytes));
         let problem = printable(&format!("{}:{problem}", short(file).display())).into();
         InvalidFile { name, part: part.map(|part| part.name), problem }
     }
@@ -198,7 +187,8 @@ fn find_files(
         if name.starts_with(['.', '#']) || BACKUP_ENDINGS.iter().any(|end| name.ends_with(end)) {
             continue;
         }
-        let is_scenario = || read_start(&path).is_ok_and(|bytes| PARTS.is_scenario(&bytes));
+        let is_scenario =
+            || read_start(&path).is_ok_and(|bytes| scenario::edition().is_scenario(&bytes));
         if path.is_dir() {
             find_files(&path, visited, files, invalid);
         } else if name.ends_with(".txt") || is_scenario() {
@@ -248,7 +238,9 @@ pub fn read(file: &Path) -> Result<Scenario, String> {
     if bytes.len() as u64 > MAX_FILE_BYTES {
         return Err(format!(" the file has more than {MAX_FILE_BYTES} bytes; shorten it"));
     }
-    PARTS.read(&edition().adopt_scenario(file, bytes)).map_err(|error| error.to_string())
+    scenario::edition()
+        .read(&edition().adopt_scenario(file, bytes))
+        .map_err(|error| error.to_string())
 }
 
 fn read_start(file: &Path) -> io::Result<Vec<u8>> {

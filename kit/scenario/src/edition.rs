@@ -1,37 +1,35 @@
 //! The parts that the scenarios of one edition of the course may name.
 
-use crate::{Part, built_in};
-
-/// The edition to which a scenario belongs if it names none.
-pub(crate) const DEFAULT_EDITION: &str = "2023";
+use crate::Part;
+use std::sync::LazyLock;
 
 /// Reads scenarios. The same name may mean different parts in different editions.
 #[derive(Debug, Clone)]
 pub struct Edition {
     pub(crate) name: &'static str,
-    parts: Vec<Part>,
-    other_names: Vec<(&'static str, &'static str)>,
+    pub(crate) parts: Vec<Part>,
+    pub(crate) other_names: Vec<(&'static str, &'static str)>,
+}
+
+/// Returns the edition of this process, with the parts whose rows have `scenarios`.
+pub fn edition() -> &'static Edition {
+    static EDITION: LazyLock<Edition> = LazyLock::new(|| {
+        let table = course::edition();
+        let part = |row: &'static course::Part| {
+            let features = row.scenarios.as_deref()?;
+            Some(Part { name: &row.name, edition: table.name(), features, servers: row.servers })
+        };
+        let other_names = table.outline.other_names.iter();
+        Edition {
+            name: table.name(),
+            parts: table.course.parts.iter().filter_map(part).collect(),
+            other_names: other_names.map(|(theirs, ours)| (&**theirs, &**ours)).collect(),
+        }
+    });
+    &EDITION
 }
 
 impl Edition {
-    /// Creates an edition without parts. Each of the other names comes before that of its part.
-    pub fn new(name: &'static str, other_names: Vec<(&'static str, &'static str)>) -> Edition {
-        Edition { name, parts: Vec::new(), other_names }
-    }
-
-    /// The edition of `tests/course.toml`, which `FromStr` reads.
-    pub(crate) fn built_in() -> Edition {
-        let empty = Edition::new(built_in::EDITION, built_in::OTHER_NAMES.to_vec());
-        Edition { parts: Part::ALL.to_vec(), ..empty }
-    }
-
-    /// Adds a part, as [`Part::new`] makes it. A part without words has no scenarios.
-    pub fn add(&mut self, name: &'static str, words: Option<&[String]>, servers: Option<usize>) {
-        let Some(words) = words else { return };
-        let words: Vec<&str> = words.iter().map(String::as_str).collect();
-        self.parts.push(Part::new(self.name, name, &words, servers));
-    }
-
     pub fn parts(&self) -> &[Part] {
         &self.parts
     }

@@ -8,8 +8,8 @@ pub(crate) mod pasted;
 mod version_1;
 
 use crate::check::Totals;
-use crate::edition::DEFAULT_EDITION;
 use crate::{Edition, Part, Scenario, Step};
+use course::DEFAULT_EDITION;
 use lines::Line;
 use std::fmt;
 use std::str::FromStr;
@@ -52,22 +52,7 @@ impl FromStr for Scenario {
     type Err = LineError;
 
     fn from_str(text: &str) -> Result<Scenario, LineError> {
-        Edition::built_in().parse(text)
-    }
-}
-
-impl Scenario {
-    /// Like [`Edition::read`], with the parts of [`Part::ALL`].
-    ///
-    /// # Errors
-    /// If a line is invalid.
-    pub fn from_bytes(bytes: &[u8]) -> Result<Scenario, LineError> {
-        Edition::built_in().read(bytes)
-    }
-
-    /// Like [`Edition::part_named_in`], with the parts of [`Part::ALL`].
-    pub fn part_named_in(bytes: &[u8]) -> Option<Part> {
-        Edition::built_in().part_named_in(bytes)
+        crate::edition().parse(text)
     }
 }
 

@@ -17,7 +17,6 @@
 #![forbid(unsafe_code)]
 
 mod argument;
-mod built_in;
 mod check;
 mod edition;
 mod file;
@@ -30,12 +29,13 @@ pub use argument::{
     Action, Bytes, Client, Commands, CrashPoint, GroupName, KeyOperation, List, Message, Number,
     Outage, Party, Percent, Role, Selection, Servers, Span, Subject, Times,
 };
-pub use edition::Edition;
+pub use course::Feature;
+pub use edition::{Edition, edition};
 pub use file::comments::comments;
 pub use file::lines::decode;
 pub use file::pasted::with_servers;
 pub use file::{FILE_NAME, LineError};
-pub use part::{Feature, Part};
+pub use part::Part;
 pub use shrink::Trial;
 pub use step::Step;
 

@@ -26,6 +26,7 @@ mod picture;
 mod shard_action;
 mod shards;
 pub mod steps;
+mod stored;
 #[cfg(test)]
 mod tests;
 mod views;

@@ -2,7 +2,8 @@
 //! and steps that change the network for a while. After the last step, the test only shuts its
 //! servers down.
 
-use course::{SortedSet, StepKind, legacy};
+use crate::stored;
+use course::{SortedSet, StepKind};
 use trace::file::Trace;
 use trace::{Event, EventKind};
 
@@ -15,7 +16,7 @@ pub fn kind(event: &Event) -> Option<StepKind> {
     let EventKind::Step { text, label, .. } = &event.what else { return None };
     Some(match label {
         Some(label) => StepKind::from_id(&label.kind).unwrap_or(StepKind::Note),
-        None => legacy::step_kind(text),
+        None => stored::step_kind(text),
     })
 }
 
@@ -24,7 +25,7 @@ fn server(trace: &Trace, event: &Event) -> Option<usize> {
     let EventKind::Step { text, label, .. } = &event.what else { return None };
     trace.header.server_called(match label {
         Some(label) => label.server.as_deref()?,
-        None => legacy::step_server(text),
+        None => stored::step_server(text),
     })
 }
 

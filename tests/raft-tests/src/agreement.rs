@@ -213,8 +213,9 @@ impl Cluster {
             failure!(
                 LogTooLong,
                 "S{server}'s Raft state is {size} bytes (limit {limit}); is the log discarded up \
-                 to the last index of each snapshot? (7)"
+                 to the last index of each snapshot?"
             )
+            .with_source("7")
         });
     }
 

@@ -251,9 +251,10 @@ fn leader_stays(cluster: Cluster) -> Figures {
         failure!(
             LeaderStays,
             "in {} s, a leader stood for election {candidacies} times, although no server was in \
-             a later term (figure 4)",
+             a later term",
             QUIET.as_secs()
         )
+        .with_source("figure 4")
     });
     cluster.check_one_leader();
     cluster.finish()

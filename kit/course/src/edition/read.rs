@@ -1,14 +1,11 @@
 //! Reads and checks the table of an edition. Each error names the file and the line.
 
 use super::{DEFAULT_EDITION, Edition, Names, Outline, table_in};
-use crate::{Course, Part, sorted};
+use crate::{Course, Part, sorted, stored};
 use serde::Deserialize;
 use std::fs;
 use std::path::{Path, PathBuf};
 use toml::Spanned;
-
-/// What a table without `[edition]` lacks.
-const ADDED_TO_EARLIER: &str = include_str!("earlier.txt");
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -100,7 +97,7 @@ impl TableFile {
 
     /// Adds what the rows of an earlier table lack, and returns its outline.
     fn complete_earlier(&self, rows: &mut [Spanned<Part>]) -> Result<Outline, String> {
-        let added = self.parse(ADDED_TO_EARLIER)?;
+        let added = self.parse(stored::ADDED_TO_TABLE)?;
         for row in rows.iter_mut().map(Spanned::get_mut) {
             if row.package == "kvsrv1-tests" {
                 let advice = "make your changes in the table of the present version";

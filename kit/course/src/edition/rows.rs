@@ -2,22 +2,7 @@
 
 use super::names::is_in_word;
 use super::{Edition, MAIN_TABLE, Names};
-use crate::{Course, Part, PartKey};
-
-/// The words of a part's `scenarios`, which `scenario::Part::new` reads.
-const SCENARIO_WORDS: &str = "Commands RawCommands Crashes TestSnapshots ServiceSnapshots Members \
-    Keys Configurations Groups Versions Deaths";
-
-/// The tables of 2026.6 lack this word, although their scenarios kill controllers.
-fn add_deaths_to_earlier_row(part: &mut Part) {
-    let has_deaths = part.package == "shardkv1-tests"
-        && ![PartKey::MOVING_SHARDS, PartKey::RIVAL_CONTROLLERS].contains(&part.key);
-    if let Some(words) = part.scenarios.as_mut().filter(|_| has_deaths)
-        && !words.iter().any(|word| word == "Deaths")
-    {
-        words.push(String::from("Deaths"));
-    }
-}
+use crate::{Course, Part, PartKey, stored};
 
 impl Edition {
     pub(super) fn add_row(&mut self, mut row: Part, main: Option<&Course>) -> Result<(), String> {
@@ -102,7 +87,7 @@ impl Edition {
             part.key = PartKey::new(self.name(), part.in_course());
         }
         part.on_request |= self.course.part(&part.key).is_some_and(|extended| extended.on_request);
-        add_deaths_to_earlier_row(&mut part);
+        stored::add_deaths(&mut part);
         let tests = std::mem::take(&mut part.tests);
         let last = self.course.parts.len();
         self.course.parts.push(part);
@@ -136,11 +121,6 @@ impl Edition {
         ] {
             if is_missing {
                 return Err(format!("missing field `{field}`"));
-            }
-        }
-        for word in part.scenarios.iter().flatten() {
-            if !SCENARIO_WORDS.split(' ').any(|known| known == word) {
-                return Err(format!("`scenarios` has {word:?}; its words are {SCENARIO_WORDS}"));
             }
         }
         if part.servers.is_some_and(|servers| !(1..=7).contains(&servers)) {

@@ -78,7 +78,8 @@ fn a_table_without_an_outline_is_one_of_2023() {
     let earlier = Edition::all(tree.path()).unwrap().remove(0);
     assert_eq!((earlier.name(), earlier.outline.crates.len()), ("2023", 5));
     let persistence = earlier.course.part(&PartKey::PERSISTENCE).unwrap();
-    assert_eq!(persistence.scenarios.as_ref().unwrap(), &["Commands", "RawCommands", "Crashes"]);
+    use crate::Feature::{Commands, Crashes, RawCommands};
+    assert_eq!(persistence.scenarios.as_ref().unwrap(), &[Commands, RawCommands, Crashes]);
 }
 
 #[test]

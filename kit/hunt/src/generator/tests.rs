@@ -1,6 +1,7 @@
 //! The generator writes playable scenarios, and uses each ingredient about as often as intended.
 
 use super::*;
+use crate::parts::part_named;
 use scenario::KeyOperation::Put;
 use scenario::{Action, Party, Step};
 use std::collections::BTreeSet;
@@ -9,7 +10,9 @@ use std::mem::discriminant;
 #[test]
 fn every_scenario_can_be_saved_and_read_and_every_step_is_generated() {
     let mut kinds = BTreeSet::new();
-    for (part, seed) in Part::ALL.into_iter().flat_map(|it| (0..400).map(move |n| (it, n))) {
+    for (part, seed) in
+        scenario::edition().parts().iter().copied().flat_map(|it| (0..400).map(move |n| (it, n)))
+    {
         let scenario = generate(part, seed);
         kinds.extend(scenario.steps.iter().map(|step| format!("{:?}", discriminant(step))));
         assert_eq!(scenario.to_string().parse(), Ok(scenario), "{} {seed}", part.name);
@@ -21,14 +24,14 @@ fn every_scenario_can_be_saved_and_read_and_every_step_is_generated() {
 #[test]
 fn few_scenarios_require_a_steady_leader_and_about_half_have_late_copies() {
     let scenarios =
-        Vec::from_iter(usual_seeds(0).take(2000).map(|seed| generate(Part::ALL[3], seed)));
+        Vec::from_iter(usual_seeds(0).take(2000).map(|seed| generate(part_named("2D"), seed)));
     let steady = scenarios.iter().filter(|it| it.steps.last() == Some(&Step::Settle {}));
     assert!((70..130).contains(&steady.count()));
     let scenarios = scenarios.into_iter().zip(0..).map(|(it, seed)| with_late_copies(it, seed));
     let with_copies = Vec::from_iter(scenarios.filter(|scenario| scenario.version() == 2));
     assert!((800..1000).contains(&with_copies.len()));
     for scenario in with_copies {
-        let read = crate::parts::scenario_edition().read(scenario.to_string().as_bytes());
+        let read = scenario::edition().read(scenario.to_string().as_bytes());
         assert_eq!(read, Ok(scenario));
     }
 }
@@ -42,7 +45,7 @@ fn a_quarter_of_the_later_scenarios_with_clients_have_a_coarse_clock() {
             Vec::from_iter((first..first + 100).map(scenario).filter(|it| it.version() == 2));
         assert!(expected.contains(&coarse.len()), "{name}: {}", coarse.len());
         for scenario in coarse {
-            let read = crate::parts::scenario_edition().read(scenario.to_string().as_bytes());
+            let read = scenario::edition().read(scenario.to_string().as_bytes());
             assert_eq!(read, Ok(scenario));
         }
     }
@@ -56,7 +59,7 @@ fn usual_seeds(first: u64) -> impl Iterator<Item = u64> {
 #[test]
 fn two_of_five_early_scenarios_pause_threads_and_resume_that_after_each_settle() {
     let is_pause = |step: &Step| matches!(step, Step::PauseInGaps { .. });
-    for part in Part::ALL {
+    for &part in scenario::edition().parts() {
         let scenario = |seed| with_gap_pauses(generate(part, seed), seed);
         let mut scenarios = Vec::from_iter((0..100).map(scenario));
         scenarios.retain(|scenario| scenario.steps.iter().any(is_pause));
@@ -64,7 +67,7 @@ fn two_of_five_early_scenarios_pause_threads_and_resume_that_after_each_settle()
         for scenario in scenarios {
             let settles = |pair: &&[Step]| pair[0] == Step::Settle {};
             assert!(scenario.steps.windows(2).filter(settles).all(|pair| is_pause(&pair[1])));
-            let read = crate::parts::scenario_edition().read(scenario.to_string().as_bytes());
+            let read = scenario::edition().read(scenario.to_string().as_bytes());
             assert_eq!(read, Ok(scenario));
         }
     }
@@ -121,7 +124,7 @@ fn some_servers_take_snapshots_at_intervals_of_their_own() {
 
 #[test]
 fn leaving_out_lone_servers_changes_no_other_scenario() {
-    let part = Part::ALL[1];
+    let part = part_named("2B");
     for seed in 0..100 {
         let usual = generate(part, seed);
         let several = generate_with(part, seed, false);

@@ -1,14 +1,11 @@
 //! The verdict on a file of events. It combines what this kit's check finds with the failures that
 //! the file records, because the check cannot repeat all of those.
 
-use course::{CauseId, RELEASE, release_of};
+use course::{CauseId, RELEASE, stored};
 use invariants::{BrokenInvariant, Groups};
 use std::fmt;
 use trace::file::Trace;
 use trace::{Event, EventKind};
-
-/// The first release whose events have the field `denies`.
-const FIRST_WITH_DENIALS: (u32, u32) = (2026, 8);
 
 pub(super) struct Verdict<'t> {
     trace: &'t Trace,
@@ -181,7 +178,7 @@ fn first_violation(trace: &Trace, all_refusals_deny: bool) -> Option<Found<'_>> 
 }
 
 fn doubtful_refusal(trace: &Trace) -> Option<Found<'_>> {
-    if release_of(&trace.header.kit)? >= FIRST_WITH_DENIALS {
+    if !stored::lacks_denials(&trace.header.kit) {
         return None;
     }
     first_violation(trace, true)

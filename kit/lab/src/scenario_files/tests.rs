@@ -77,8 +77,8 @@ fn a_scenario_knows_the_same_names_of_parts_as_the_commands() {
     let letters = || ('A'..='E').map(String::from);
     let numbered = (2..=5).flat_map(|lab| letters().map(move |letter| format!("{lab}{letter}")));
     for name in numbered.chain(letters()).flat_map(|name| [format!("Part{name}"), name]) {
-        let ours = Part::named(name.trim_start_matches("Part")).map(|part| part.name);
-        let read = scenario::Scenario::part_named_in(format!("part {name}").as_bytes());
+        let ours = scenario::edition().part(name.trim_start_matches("Part")).map(|part| part.name);
+        let read = scenario::edition().part_named_in(format!("part {name}").as_bytes());
         assert_eq!(read.map(|part| part.name), ours.or(our_part(&name)), "{name}");
     }
 }

@@ -2,7 +2,6 @@
 //! with 100.
 
 use super::{Argument, Words, smaller_numbers};
-use crate::built_in;
 use std::fmt;
 
 const FIRST_WITH_VERSIONS: u32 = 1;
@@ -13,9 +12,9 @@ const FIRST_WITHOUT_VERSIONS: u32 = 100;
 pub struct GroupName(pub u32);
 
 impl GroupName {
-    /// The groups that have servers in the sharded lab of `tests/course.toml`. For another edition,
-    /// use [`Part::groups`](crate::Part::groups).
-    pub const REAL: [GroupName; 3] = GroupName::first_three(built_in::HAS_VERSIONS);
+    /// The groups that have servers in a sharded service without versions. For any part, use
+    /// [`Part::groups`](crate::Part::groups).
+    pub const REAL: [GroupName; 3] = GroupName::first_three(false);
 
     pub(crate) const fn first_three(has_versions: bool) -> [GroupName; 3] {
         let first = if has_versions { FIRST_WITH_VERSIONS } else { FIRST_WITHOUT_VERSIONS };

@@ -85,7 +85,7 @@ fn other_spellings_change_nothing() {
 
 #[test]
 fn an_encoding_matters_only_outside_comments() {
-    let read = |bytes: &[u8]| Scenario::from_bytes(bytes).map_err(|error| error.to_string());
+    let read = |bytes: &[u8]| crate::edition().read(bytes).map_err(|error| error.to_string());
     let good = read(GOOD.as_bytes());
     let refused = |line| Err(format!("{line}: the file is not UTF-8 text; save it as UTF-8"));
     for unit in [u16::to_le_bytes, u16::to_be_bytes] {
@@ -210,7 +210,7 @@ proptest! {
 
     #[test]
     fn a_text_that_is_read_is_printed_and_read_again(
-        part in select(&Part::ALL[..]),
+        part in select(crate::edition().parts()),
         lines in prop::collection::vec(line(), 0..3),
     ) {
         let (name, steps) = (part.name, lines.join("\n"));
@@ -234,7 +234,7 @@ proptest! {
     #[test]
     fn any_bytes_in_a_report_are_read_or_refused(cut in 0..REPORT.len(), bytes: Vec<u8>) {
         let (before, after) = REPORT.as_bytes().split_at(cut);
-        if let Ok(scenario) = Scenario::from_bytes(&[before, &bytes, after].concat()) {
+        if let Ok(scenario) = crate::edition().read(&[before, &bytes, after].concat()) {
             prop_assert!(scenario.is_playable());
         }
     }
@@ -268,10 +268,10 @@ const KILL: &str = "kill the controller";
 const QUERY: &str = "client 2 queries the configuration";
 
 fn with_deaths(text: &str) -> Result<Scenario, LineError> {
-    let words = ["Keys", "Configurations", "Groups", "Versions", "Deaths"].map(String::from);
-    let mut edition = Edition::new("2026", Vec::new());
-    edition.add("5B", Some(&words), Some(3));
-    edition.read(text.as_bytes())
+    use crate::Feature::{Configurations, Deaths, Groups, Keys, Versions};
+    let features = &[Keys, Configurations, Groups, Versions, Deaths];
+    let parts = vec![Part { name: "5B", edition: "2026", features, servers: Some(3) }];
+    Edition { name: "2026", parts, other_names: Vec::new() }.read(text.as_bytes())
 }
 
 fn file_of_5b(version: i32, steps: &str) -> String {

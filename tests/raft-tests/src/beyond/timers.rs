@@ -233,9 +233,10 @@ fn check_not_together(cluster: &Cluster, gaps: &[Gap]) {
         failure!(
             TimersElapseTogether,
             "{one} and {other} stood for election {} times, each time {lengths} after the last \
-             heartbeat; does each election timer draw a new timeout? (5.2)",
+             heartbeat; does each election timer draw a new timeout?",
             lengths.0.len()
         )
+        .with_source("5.2")
     });
 }
 

@@ -155,9 +155,10 @@ fn stands_for_election(cluster: &Cluster, server: ServerId, elections: impl Fn()
             TimerResetByRefusal,
             "{server} has the longest log, so only it can be elected, and its requests get \
              through; yet it did not stand for election for {} s, while it refused its vote to \
-             all others (5.2; figure 2, rules for followers)",
+             all others",
             CANDIDACY_LIMIT.as_secs()
         )
+        .with_source("5.2; figure 2, rules for followers")
     });
 }
 
