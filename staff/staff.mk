@@ -14,7 +14,7 @@ $(CHECKS):
 	@$(call FORWARD,checks)
 
 $(STAFF) handout: FIRST_PAGE = docs/for-staff.md
-$(CHECKS): FIRST_PAGE = CONTRIBUTING.md
+$(CHECKS): FIRST_PAGE = docs/CONTRIBUTING.md
 
 # This covers the build of the grader itself.
 appeal grade: export RUSTUP_AUTO_INSTALL = 0

@@ -107,7 +107,7 @@ struct TreeCheck<'c> {
 impl TreeCheck<'_> {
     fn run(&self) -> Result<()> {
         let through = self.tree;
-        self.run_step("can be made", || Ok(self.work_tree.make(&tree(&root(), through)?)?))?;
+        self.run_step("can be made", || self.work_tree.make(&tree(&root(), through)?))?;
         self.run_step("is formatted", || self.work_tree.check_formatting())?;
         self.run_step("contains no line of a solution", || {
             let solutions = SolutionLines::read(through)?;

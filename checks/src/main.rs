@@ -4,7 +4,7 @@
 //! these. `reached` records which situations the reference reaches in the tests.
 //!
 //! No handout contains this package, and no other package depends on it. `make help-all` lists the
-//! targets that call it, and CONTRIBUTING.md explains them.
+//! targets that call it, and docs/CONTRIBUTING.md explains them.
 
 #![forbid(unsafe_code)]
 

@@ -66,7 +66,7 @@ fn record(course: &Course, seeds: u32, mut rows: Rows) -> Result<()> {
         }
         text.extend(tests.into_iter().map(|test| rows[test].as_str()));
     }
-    Ok(replace_file(&root().join(edition().coverage_file()), text)?)
+    replace_file(&root().join(edition().coverage_file()), text)
 }
 
 fn rows_in(table: &str) -> Rows {

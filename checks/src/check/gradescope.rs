@@ -81,7 +81,7 @@ pub fn check(check: &CheckRun) -> Result<()> {
     if image.path.join("autograder/results/results.json").exists() {
         return Err(Error::found("a fault of the setup has left a result"));
     }
-    Ok(remove(&image.path)?)
+    remove(&image.path)
 }
 
 fn set_up(image: &GradingFolder) -> Result<()> {
@@ -107,7 +107,7 @@ fn set_up(image: &GradingFolder) -> Result<()> {
 fn grade(image: &GradingFolder) -> Result<Value> {
     run_and_echo(&mut script(image, "run_autograder")?)?;
     let file = "autograder/results/results.json";
-    Ok(serde_json::from_str(&image.read(file)?).map_err(about(file.as_ref()))?)
+    serde_json::from_str(&image.read(file)?).map_err(about(file.as_ref()))
 }
 
 fn script(image: &GradingFolder, name: &str) -> Result<Command> {

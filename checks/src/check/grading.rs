@@ -91,7 +91,7 @@ pub fn grade_sample_class(check: &CheckRun) -> Result<()> {
     scratch.check_private_file()?;
     scratch.check_jobs()?;
     scratch.check_default(check)?;
-    Ok(remove(&scratch.path)?)
+    remove(&scratch.path)
 }
 
 /// The second worker has a copied build, and each submission must still get its own points.
@@ -101,7 +101,7 @@ pub fn grade_with_two_workers(check: &CheckRun) -> Result<()> {
     scratch.check_appeal(WITH_TWO_WORKERS.out)?;
     check_stored_appeal("39d43d2", "12", "basic_agree_2b", 7000)?;
     check_stored_appeal("eeaa706", "15", "rpc_bytes_2b", 132_057_812)?;
-    Ok(remove(&scratch.path)?)
+    remove(&scratch.path)
 }
 
 /// A run that failed in a release's grading fails again, on the sources that were stored with it.
@@ -112,7 +112,7 @@ fn check_stored_appeal(commit: &str, student: &str, test: &str, seed: u64) -> Re
     require_text("the appeal", &said, &format!("Replaying {test} with seed {seed}"))?;
     require_text("the appeal", &said, "The run failed as it did in grading.")?;
     // `make clean` would keep a folder with grades.
-    Ok(remove(&stored)?)
+    remove(&stored)
 }
 
 /// Each step says for itself whether it expects the sandbox.
@@ -168,7 +168,7 @@ impl GradingFolder {
         let file = format!("{folder}/raft/src/election.rs");
         let election = self.read(&file)?;
         require_text(&file, &election, MAJORITY_CONDITION)?;
-        Ok(write_file(&self.path.join(&file), election.replace(MAJORITY_CONDITION, text))?)
+        write_file(&self.path.join(&file), election.replace(MAJORITY_CONDITION, text))
     }
 
     fn grade_class(&self, grading: &Grading) -> Result<()> {

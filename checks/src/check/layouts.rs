@@ -98,7 +98,7 @@ impl Layout {
         expect(&mut staff, true, "3 submissions graded")?;
         let table = scratch.read("out/grades.csv")?;
         CLASS.iter().try_for_each(|(.., row)| require_text("grades.csv", &table, row))?;
-        Ok(remove(&scratch.path)?)
+        remove(&scratch.path)
     }
 
     fn act_as_student(&self, work_tree: &WorkTree) -> Result<()> {

@@ -44,7 +44,7 @@ pub fn record_missing() -> Result<()> {
             hashes.iter().map(|(test, hash)| format!("{} {test} {hash}\n", edition.name())),
         );
     }
-    Ok(write_file(&root().join(FILE), text)?)
+    write_file(&root().join(FILE), text)
 }
 
 fn tests_of(edition: &Edition) -> impl Iterator<Item = &str> {

@@ -52,7 +52,7 @@ pub fn check_all_layouts(_: &CheckRun) -> Result<()> {
             Place { layout, folder: empty_folder("tmp/tree-layouts/place")?, builds: &builds };
         place.check().map_err(|problem| problem.at(&format!("{layout:?}")))?;
     }
-    Ok(remove(&target_directory().join("tmp/tree-layouts"))?)
+    remove(&target_directory().join("tmp/tree-layouts"))
 }
 
 /// A folder with a clone, and with the trees that it makes.

@@ -11,7 +11,7 @@ use std::process::{self, Command};
 /// Reads a tree without its build and its history.
 pub fn files_of(tree: &Path) -> Result<Tree> {
     let is_left_out = |path: &Path| path.ends_with("target") || path.ends_with(".git");
-    Ok(tree::read(tree, files_below(tree, Path::is_dir, is_left_out)?)?)
+    tree::read(tree, files_below(tree, Path::is_dir, is_left_out)?)
 }
 
 /// Returns the files that `make learn` writes.

@@ -65,8 +65,8 @@ fn hand_out(place: &Path, name: &str, edition: &str, words: &[&str]) -> Result<P
     let handout = empty_folder(&format!("tmp/upgrade/{name}"))?;
     run(make(place, &["handout"], edition, &handout).args(words))?;
     // A course makes all its handouts in one clone, which a handout knows by the hash of its path.
-    let origin = |clone: &Path| restrictions::hash(clone.to_string_lossy().as_bytes());
-    let record = handout.join(restrictions::Originals::FILE);
+    let origin = |clone: &Path| sources::hash(clone.to_string_lossy().as_bytes());
+    let record = handout.join(sources::Originals::FILE);
     if let Ok(text) = read_text(&record) {
         write_file(&record, text.replace(&origin(place), &origin(root())))?;
     }
@@ -134,7 +134,7 @@ fn upgrade_from_handout(release: &Path, edition: &str) -> Result<()> {
         }
         let found = read(&older)?;
         let is_alike = |path: &PathBuf| {
-            let hash = |tree: &Tree| tree.get(path).map(|text| restrictions::hash(text));
+            let hash = |tree: &Tree| tree.get(path).map(|text| sources::hash(text));
             hash(&found) == hash(&expected)
         };
         if let Some(path) = expected.keys().find(|path| !is_alike(path)) {

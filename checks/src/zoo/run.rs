@@ -80,7 +80,7 @@ impl<'k> ZooRunner<'k> {
     }
 
     pub fn plant(&self, specimen: &Specimen) -> Result<WorkTree> {
-        Ok(self.planter.make(&self.tree(specimen)?)?)
+        self.planter.make(&self.tree(specimen)?)
     }
 }
 

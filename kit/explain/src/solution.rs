@@ -7,7 +7,7 @@
 use crate::Place;
 use names::Names;
 use parse::Function;
-use restrictions::{Scope, library};
+use sources::{Scope, library};
 use std::path::Path;
 use trace::states::{State, Step, Variable};
 use trace::{Event, EventKind, Fact, FactKind};

@@ -6,13 +6,13 @@ pub mod stages;
 
 use crate::arguments::TestArguments;
 use crate::next::Level;
+use crate::own_code::code_of;
 use crate::position::{KEY_OF_WATCH, Need, Position, current_part};
 use crate::progress::{Finish, Last, Progress, tracked};
 use crate::report::console::Console;
 use crate::run::reproduce::command_to_simulate;
 use crate::scenario_files::InvalidFile;
 use crate::select::{SelectedTest, part_named, played_for};
-use crate::sources::code_of;
 use crate::steps::Verdict;
 use crate::tasks::open;
 use crate::text::counted;

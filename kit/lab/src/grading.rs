@@ -5,14 +5,14 @@ use crate::report::color::Colors;
 use crate::text::printable;
 use course::{MAKE, Part, RunVerdict, root};
 use labos::files::with_slashes;
-use restrictions::{Finding, MAX_SOURCE_BYTES, MAX_SOURCE_FILES, Originals, Problem};
 use serde::Serialize;
+use sources::{Finding, MAX_SOURCE_BYTES, MAX_SOURCE_FILES, Originals, Problem};
 
 /// How many lines follow the heading in a summary, which has to fit on a small screen.
 const SUMMARY_LINES: usize = 3;
 
 pub fn findings() -> Vec<Finding> {
-    if Originals::read(root()).is_of_class() { restrictions::check(root()) } else { Vec::new() }
+    if Originals::read(root()).is_of_class() { sources::check(root()) } else { Vec::new() }
 }
 
 /// Returns the errors and the verdict, if grading would refuse a crate that these parts use.

@@ -10,6 +10,7 @@ mod unsafe_steps;
 
 use crate::arguments::StressArguments;
 use crate::diagnose::Inquiry;
+use crate::own_code::code_version;
 use crate::progress::{Last, Progress};
 use crate::report::console::Console;
 use crate::report::diagnosis::{Section, draw_sections};
@@ -24,7 +25,6 @@ use crate::run::reproduce::command_to_reproduce;
 use crate::run::results::{Results, ShrunkScenario, TestResults};
 use crate::scenario_files::LAST_SHRUNK_FILE;
 use crate::session::{BuildOutput, RunLoop, Session, selected};
-use crate::sources::code_version;
 use crate::stress::{lock_folder, setup};
 use crate::text::counted;
 use course::{Course, Error, Exit, MAKE, Result, Run, RunShare, RunVerdict, root};

@@ -1,12 +1,12 @@
 //! Finds the files that the runner keeps, for the commands that show them.
 
 use crate::language::say;
+use crate::own_code::save_times;
 use crate::run::artifacts::Artifacts;
 use crate::run::artifacts::RunId;
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::Interrupt;
 use crate::run::unit_tests::FailedStep;
-use crate::sources::save_times;
 use course::{Error, MAKE, Result, root};
 use std::path::{Path, PathBuf};
 use std::{fs, io};

@@ -1,7 +1,7 @@
 //! Finds the topics of log lines in the sources, to refuse a mistyped topic such as
 //! `LOG=rfat=debug`. It would silently show nothing.
 
-use crate::sources::sources;
+use crate::own_code::sources;
 use course::{LogFilter, PRINTED_TOPIC, student_crates};
 use std::collections::BTreeSet;
 use std::fs;

@@ -1,10 +1,10 @@
 //! The result of the second look at a part. It is stored beside the build, for `lab next` and the
 //! watch. If the file is lost or unreadable, the next pass of the graded tests looks again.
 
+use crate::own_code::{code_of, code_version};
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::Interrupt;
 use crate::run::reproduce::seed_settings;
-use crate::sources::{code_of, code_version};
 use crate::steps::TestedSteps;
 use course::{Part, edition, root};
 use serde::{Deserialize, Serialize};

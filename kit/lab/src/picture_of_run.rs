@@ -111,7 +111,7 @@ fn check_history(path: &Path) -> Result<Picture> {
     linear.command.arg("--view").arg(&view).arg("--").arg(path).stdout(Stdio::null());
     let status = linear.command.status().map_err(|error| linear.cannot_start(&error))?;
     if view.exists() {
-        return Ok(Picture::read(&view).map_err(Error::usage)?);
+        return Picture::read(&view).map_err(Error::usage);
     }
     let path = path.display();
     if status.code() == Some(Exit::Usage.code().into()) {

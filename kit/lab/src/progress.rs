@@ -4,13 +4,13 @@
 pub mod tracked;
 
 use crate::kept_runs;
+use crate::own_code::code_of;
 use crate::report::failures;
 use crate::report::json_file::JsonFile;
 use crate::run::reproduce::command_to_reproduce;
 use crate::run::results::Results;
 use crate::run::unit_tests::UnitFailure;
 use crate::select::SelectedTest;
-use crate::sources::code_of;
 use course::{Cause, MAKE, Mode, Part, Run, RunVerdict, edition, root};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -15,13 +15,13 @@ pub use words::turned_off;
 use crate::arguments::TestArguments;
 use crate::language::say;
 use crate::look::{Look, inputs_of};
+use crate::own_code::is_unedited_reference;
 use crate::report::console::Console;
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::Interrupt;
 use crate::run::marks::{is_built_in_background, is_kit_compiled};
 use crate::run::profile::Profile;
 use crate::select::SelectedTest;
-use crate::sources::is_unedited_reference;
 use course::{Course, Error, Exit, Part, Result};
 use search::{Search, Shown};
 

@@ -7,7 +7,7 @@ use crate::plan::{Change, Changes, Outcome, Plan};
 use crate::trial::Trial;
 use crate::{Style, Tree, differences, earlier, step_tests};
 use course::{GIVEN_PARTS_FILE, Part, Result, edition, student_crates};
-use restrictions::{tasks_in, tokens};
+use sources::{tasks_in, tokens};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 

@@ -8,7 +8,7 @@ use crate::trial::Trial;
 use crate::{Tree, git};
 use course::{Result, about};
 use labos::files::remove_folder;
-use restrictions::Originals;
+use sources::Originals;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -27,7 +27,7 @@ pub(crate) fn name(plan: &mut Plan, trial: &Trial, path: &Path, why: &str) {
     let (place, text) = difference(plan, trial, path);
     let root = &plan.old.root;
     let list = Originals::parse(&fs::read_to_string(root.join(LIST)).unwrap_or_default());
-    let was_left = list.hashes.contains(&(place.clone(), restrictions::hash(&text)));
+    let was_left = list.hashes.contains(&(place.clone(), sources::hash(&text)));
     let name = path.display();
     if was_left && !root.join(FOLDER).join(&place).exists() {
         plan.record_as_new(path);

@@ -3,7 +3,7 @@
 
 use crate::files::{is_code_of, steps_root};
 use crate::record::Hashes;
-use restrictions::{Originals, hash};
+use sources::{Originals, hash};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;

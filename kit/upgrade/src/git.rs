@@ -2,7 +2,7 @@
 
 use crate::Tree;
 use crate::files::{Scratch, write_file};
-use restrictions::hash;
+use sources::hash;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};

@@ -8,7 +8,7 @@ use crate::plan::{Change, Changes, Outcome, Plan};
 use crate::trial::{Errors, Trial};
 use crate::{differences, git, manifest_merge};
 use course::Result;
-use restrictions::{hash, tasks_in, tokens};
+use sources::{hash, tasks_in, tokens};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 

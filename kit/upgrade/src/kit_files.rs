@@ -7,7 +7,7 @@ use crate::old_tree::parse;
 use crate::plan::{Change, Outcome, Plan};
 use crate::{git, manifest_merge};
 use course::{Result, Solutions};
-use restrictions::hash;
+use sources::hash;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 

@@ -1,7 +1,7 @@
 //! What a tree records about itself in `tests/originals.txt`.
 
 use crate::{Tree, git};
-use restrictions::{Originals, hash};
+use sources::{Originals, hash};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 

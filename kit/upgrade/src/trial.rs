@@ -57,7 +57,7 @@ impl Trial {
         let output = run(&mut self.command(&["update", "--workspace", "--quiet"]))?;
         if output.status.success() {
             let lock = self.scratch.path().join(LOCK_FILE);
-            return Ok(fs::read(&lock).map_err(about(&lock))?);
+            return fs::read(&lock).map_err(about(&lock));
         }
         let name = plan.old.root.display().to_string();
         let said = String::from_utf8_lossy(&output.stderr);

@@ -2,7 +2,7 @@
 
 use crate::solutions::Sources;
 use course::{Answer, Part, Result, StepRow};
-use restrictions::{Item, Task, items, with_lines_at_task, without_comments};
+use sources::{Item, Task, items, with_lines_at_task, without_comments};
 use std::path::Path;
 
 /// Pastes the pieces of an answer, and deletes the TODO comments of its step.

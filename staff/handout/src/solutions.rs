@@ -14,7 +14,7 @@ use course::{
     Answer, Course, Edition, Part, Piece, Result, Solutions, SolvedCrate, about, edition,
 };
 use labos::files::with_slashes;
-use restrictions::{Item, imports, items, tasks_in, tokens, with_lines_at_task, without_comments};
+use sources::{Item, imports, items, tasks_in, tokens, with_lines_at_task, without_comments};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use stored::{Contents, Section};

@@ -22,9 +22,9 @@ use upgrade::Vendor;
 /// left out as well.
 const LEFT_OUT: [&str; 19] = [
     "CHANGELOG.md",
-    "CONTRIBUTING.md",
     "checks",
     "docs/ARCHITECTURE.md",
+    "docs/CONTRIBUTING.md",
     "docs/any-threads.md",
     "docs/api.md",
     "docs/changing-the-course.md",

@@ -12,8 +12,7 @@ use std::path::Path;
 use upgrade::{Handout, OldTree, Record, Style};
 
 pub fn upgrade(course: &Course, directory: &Path, is_forced: bool) -> Result<String> {
-    let report = upgrade::upgrade(directory, is_forced, |old| handout_for(course, old, None));
-    report
+    upgrade::upgrade(directory, is_forced, |old| handout_for(course, old, None))
 }
 
 /// Upgrades the staff's own handout, and commits that, so that a class can pull it.
@@ -107,7 +106,7 @@ pub(crate) fn refresh_record(directory: &Path) -> Result<()> {
     for (path, hash) in &mut record.hashes {
         if in_student_crate(path) || path == Path::new("Cargo.lock") {
             let file = directory.join(path);
-            *hash = restrictions::hash(&fs::read(&file).map_err(about(&file))?);
+            *hash = sources::hash(&fs::read(&file).map_err(about(&file))?);
         }
     }
     write_file(&directory.join(Record::FILE), record.to_text())

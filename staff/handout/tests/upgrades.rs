@@ -20,7 +20,7 @@ fn text(bench: &Bench, path: &str) -> String {
 fn hand_out(bench: &Bench, path: &str, text: &str) {
     bench.write(path, text);
     let mut record = Record::read(&bench.at(""));
-    record.hashes.insert(path.into(), restrictions::hash(text.as_bytes()));
+    record.hashes.insert(path.into(), sources::hash(text.as_bytes()));
     bench.write(Record::FILE, &record.to_text());
 }
 

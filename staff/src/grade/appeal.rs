@@ -52,7 +52,7 @@ pub fn appeal(course: &Course, arguments: &Arguments) -> Result<String> {
     let (loss, run) = chosen.ok_or_else(|| Error::usage(unknown.to_owned()))?;
     let record = records::find(&out, &grade.name, run).filter(|_| run.mode == Mode::Os);
     let confinement = Confinement::find(&arguments.sandbox, &out)?;
-    Ok(replay(course, loss, run, record.as_deref(), confinement)?)
+    replay(course, loss, run, record.as_deref(), confinement)
 }
 
 impl Arguments {

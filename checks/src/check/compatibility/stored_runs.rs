@@ -101,7 +101,7 @@ fn play_texts(check: &CheckRun, work_tree: &WorkTree, kit: &Tree) -> Result<()> 
     make.args(["sim", &format!("TEST={}", names.join(" ")), "SEEDS=1", "OPTIMIZED=0"]);
     expect(&mut make, true, &format!("{0} of {0} tests passed", names.len()))?;
     check.add_passed(names.len());
-    Ok(remove(&latest)?)
+    remove(&latest)
 }
 
 /// Moves all code of the kit to another line and another column first.

@@ -53,7 +53,7 @@ pub fn compare_with_release(check: &CheckRun) -> Result<()> {
     passes(&["grade", &upload, "PARTS=3A", &out, "SANDBOX=optional"], "graded")?;
     require_text("grades.csv", &read_text(&stored.join("grades/grades.csv"))?, "\nalice,100,100,")?;
     // `make clean` would keep a folder with grades.
-    Ok(remove(&stored)?)
+    remove(&stored)
 }
 
 /// Replays records in which the histories of both editions take their locks.
@@ -86,7 +86,7 @@ fn play_scenarios(stored: &Path) -> Result<()> {
         require_text("make sim", &played?, words)?;
     }
     remove(&later)?;
-    Ok(remove(&latest)?)
+    remove(&latest)
 }
 
 /// Checks that the handout in the work tree has each test under its earlier name.
@@ -101,5 +101,5 @@ pub fn compare_cargo_tests() -> Result<()> {
             require_text("cargo test -- --list", &listed, name)?;
         }
     }
-    Ok(remove(&stored)?)
+    remove(&stored)
 }

@@ -40,7 +40,7 @@ pub fn check_third_edition(_: &CheckRun) -> Result<()> {
         let mut make = work_tree.command("make");
         expect(make.args(call.split(' ')).env("OPTIMIZED", "0"), must_pass, words)?;
     }
-    Ok(remove(&folder)?)
+    remove(&folder)
 }
 
 /// Makes a tree of links to this one, with one more file.

@@ -78,7 +78,7 @@ impl Session<'_> {
         let marked = |sign: char| diff.lines().filter_map(move |line| line.strip_prefix(sign));
         let changes = marked('-').zip(marked('+'));
         let text = changes.fold(read_text(&file)?, |text, (old, new)| text.replace(old, new));
-        Ok(fs::write(&file, text).map_err(about(&file))?)
+        fs::write(&file, text).map_err(about(&file))
     }
 
     /// Runs a command, which must print these words and each line that the page shows.

@@ -4,9 +4,10 @@ use super::Lane::{self, Alone, Copied, Grading, Handout, Oldest, Tree};
 use super::{Cases, Run, Step};
 use crate::check::{
     answers, book, compatibility, editions, experiments, failure_path, gradescope, grading, hunts,
-    layouts, learner_loop, learners, load, new_tree, originals, own_threads, packages, platforms,
-    published_rafts, quiet, races, real_files, records, reference, rewrite, samples, second_look,
-    sources, stand_ins, stored_reports, systems, test_programs, tree_layouts, upgrades, valgrind,
+    layouts, learner_loop, learners, lints, load, new_tree, originals, own_threads, packages,
+    platforms, published_rafts, quiet, races, real_files, records, reference, rewrite, samples,
+    second_look, stand_ins, stored_reports, systems, test_programs, tree_layouts, upgrades,
+    valgrind,
 };
 use crate::check_course::tree_names;
 use crate::cli::Command;
@@ -32,13 +33,13 @@ pub const STEPS: &[Step] = described! {
     /// The reference passes a short test of each part on real threads.
     check("short-real-threads", Alone, 20, reference::test_short_on_real_threads),
     /// rustfmt reports nothing.
-    gate("format", Tree, 10, sources::check_formatting),
+    gate("format", Tree, 10, lints::check_formatting),
     /// Every patch of the zoo still applies.
     gate("patches", Handout, 12, samples::apply_patches),
     /// Clippy reports nothing, also about items that a later Rust will deprecate.
-    gate("clippy", Tree, 420, sources::lint_workspace),
+    gate("clippy", Tree, 420, lints::lint_workspace),
     /// rustdoc reports nothing.
-    gate("rustdoc", Tree, 240, sources::check_rustdoc),
+    gate("rustdoc", Tree, 240, lints::check_rustdoc),
     /// The manual builds as a book, and has no dead links.
     gate("book", Tree, 30, book::build_and_follow_links),
     /// The reference passes five scenarios of each hunt, and one seed of the tests beyond the

@@ -11,7 +11,7 @@ use checks::tools::answer;
 use checks::tree::write_file;
 use course::{Error, Result, root};
 use handout::tree::Tree;
-use restrictions::Originals;
+use sources::Originals;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 

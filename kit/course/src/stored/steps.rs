@@ -3,7 +3,7 @@
 use crate::{Point, StepRow, points};
 
 /// A step has the tasks that it names in backticks.
-pub fn steps_on(page: &str) -> Vec<StepRow> {
+pub(crate) fn steps_on(page: &str) -> Vec<StepRow> {
     let row = |(point, number): (Point, usize)| {
         let tasks = point.text.split('`').skip(1).step_by(2).map(String::from).collect();
         StepRow { number, tasks, ..StepRow::default() }

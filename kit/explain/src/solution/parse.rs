@@ -3,7 +3,7 @@
 //! directly inside braces. The arms of a `match` and the fields of a literal are statements too.
 
 use proc_macro2::{Delimiter, Spacing, TokenStream, TokenTree};
-use restrictions::Head;
+use sources::Head;
 
 /// Deeper groups are skipped, so that no source can exhaust the stack.
 const MAX_DEPTH: usize = 48;

@@ -9,8 +9,7 @@ const SUMMARY: &str = "SUMMARY.md";
 const CONTRIBUTORS: &str = "# Contributors";
 
 /// The path and the title of each page outside `docs` that a clone has, but a handout lacks.
-const CONTRIBUTORS_PAGES: [(&str, &str); 4] = [
-    ("CONTRIBUTING.md", "Contributing"),
+const CONTRIBUTORS_PAGES: [(&str, &str); 3] = [
     ("CHANGELOG.md", "Changelog"),
     ("kit/README.md", "The crates"),
     ("checks/fuzz/README.md", "Fuzzing the kit"),

@@ -87,7 +87,7 @@ impl<'w> Targets<'w> {
         let names: Vec<&str> = self.settings.iter().map(|(name, _)| *name).collect();
         let is_clone = root().join("staff").is_dir();
         let mut command = match program_of(target) {
-            Some(Program::Script) => return Ok(clean().map_err(Error::usage)?),
+            Some(Program::Script) => return clean().map_err(Error::usage),
             Some(Program::Handout) if !is_clone => {
                 return Err(Error::usage(format!("{target} works only in a clone of the kit")));
             }

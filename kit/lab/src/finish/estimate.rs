@@ -110,7 +110,7 @@ impl Estimate {
 fn time_of_sample() -> Duration {
     let source = "fn vote(&mut self, term: u64) -> bool { self.terms[0] < term }".repeat(600);
     let began = Instant::now();
-    drop(restrictions::tokens(source.as_bytes()));
+    drop(sources::tokens(source.as_bytes()));
     began.elapsed()
 }
 

@@ -1,10 +1,10 @@
 //! Checks that the next step is the first one that is not done.
 
+use crate::own_code::code_of;
 use crate::position::{Position, first_not_done};
 use crate::progress::{Finish, Last, Progress};
 use crate::run::results::Results;
 use crate::sample;
-use crate::sources::code_of;
 use crate::tasks::Task;
 use course::{Course, Mode, Run, RunVerdict};
 use std::path::{Path, PathBuf};

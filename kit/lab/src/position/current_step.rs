@@ -2,10 +2,10 @@
 
 use super::{Position, end_if_interrupted};
 use crate::kept_runs;
+use crate::own_code::code_of;
 use crate::progress::{CurrentStep, Progress, Sighting};
 use crate::run::interrupt::Interrupt;
 use crate::run::unit_tests::{UnitFailure, UnitTests};
-use crate::sources::code_of;
 use crate::steps::{Verdict, judge, test_prefix, with_tasks};
 use crate::tasks::open;
 use course::{Course, Part, Result, edition, root};

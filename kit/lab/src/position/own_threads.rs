@@ -2,7 +2,7 @@
 
 use course::{Part, root};
 use explain::Language;
-use restrictions::{Declared, Scope, items, library};
+use sources::{Declared, Scope, items, library};
 use std::path::Path;
 
 const GIVEN_RULE: &str = "impl State { fn next_message() {} }";

@@ -118,7 +118,7 @@ impl<'r> TestReportJson<'r> {
         }
     }
 
-    pub fn with_warnings(self, findings: &[restrictions::Finding]) -> TestReportJson<'r> {
+    pub fn with_warnings(self, findings: &[sources::Finding]) -> TestReportJson<'r> {
         TestReportJson {
             grading_warnings: findings.iter().map(WarningJson::from).collect(),
             ..self

@@ -5,11 +5,11 @@ mod message;
 
 pub use message::StepMessage;
 
+use crate::own_code::sources;
 use crate::run::artifacts::Artifacts;
 use crate::run::cargo::{Cargo, Executable};
 use crate::run::interrupt::Interrupt;
 use crate::run::load::is_machine_busy;
-use crate::sources::sources;
 use course::{Error, KillReason, MAX_SLOWDOWN, ProcessExit, Result, limit_resources};
 use labos::signal::{self, SIGHUP, SIGINT, SIGKILL, SIGTERM};
 use serde::{Deserialize, Serialize};

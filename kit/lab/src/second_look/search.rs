@@ -6,6 +6,7 @@ use crate::diagnose::Inquiry;
 use crate::kept_runs;
 use crate::language::say;
 use crate::look::{Doubt, Finding, Look, UnclearRun};
+use crate::own_code::is_unedited_reference;
 use crate::report::color::Colors;
 use crate::report::diagnosis::Diagnosis;
 use crate::report::failed_step;
@@ -18,7 +19,6 @@ use crate::run::runner::Runner;
 use crate::run::unit_tests::FailedStep;
 use crate::select::SelectedTest;
 use crate::session::{BuildOutput, RunLoop, Session, selected};
-use crate::sources::is_unedited_reference;
 use crate::status::Status;
 use crate::steps::test_steps;
 use course::{

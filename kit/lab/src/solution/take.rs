@@ -2,9 +2,9 @@
 
 use crate::kept_runs;
 use crate::language::say;
+use crate::own_code::ANSWERS_MARK;
 use crate::progress::Progress;
 use crate::select::{part_named, played_for};
-use crate::sources::ANSWERS_MARK;
 use crate::text::short;
 use course::{Course, Error, MAKE, Result, SolvedCrate, cargo, root};
 use labos::files::move_folder;

@@ -2,7 +2,7 @@
 
 use super::describe;
 use course::{Answer, Piece};
-use restrictions::{Scope, library};
+use sources::{Scope, library};
 use std::fs;
 
 const TASK: &str = concat!("// TO", "DO 2C: restore");

@@ -1,10 +1,10 @@
 //! The file in `target/lab` that holds the results of `lab stress` so far, for `--resume`.
 
 use crate::arguments::StressArguments;
+use crate::own_code::code_version;
 use crate::report::json_file::JsonFile;
 use crate::run::artifacts::cannot_write;
 use crate::run::results::{Results, RunSetup};
-use crate::sources::code_version;
 use course::{MEMORY_MIB, Mode, Result, RunShare, TIME_LIMIT_SECONDS, TestRequest, root, version};
 use std::ffi::OsString;
 use std::io;

@@ -2,7 +2,7 @@
 
 use crate::language::say;
 use course::{Call, MAKE, Make, root};
-use restrictions::Originals;
+use sources::Originals;
 use std::path::PathBuf;
 use std::process::Command;
 use std::{env, io};

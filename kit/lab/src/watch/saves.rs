@@ -3,7 +3,7 @@
 //! It polls the files' modification times. This works everywhere, even on network file systems and
 //! in containers, where the system reports no events.
 
-use crate::{scenario_files, sources};
+use crate::{own_code, scenario_files};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
@@ -28,7 +28,7 @@ impl Saves {
     pub fn new(tree: &Path) -> Saves {
         Saves {
             tree: tree.to_owned(),
-            code: sources::save_times(tree),
+            code: own_code::save_times(tree),
             scenarios: scenario_files::save_times(tree),
             open: vec![Save::Code],
         }
@@ -36,7 +36,7 @@ impl Saves {
 
     /// Returns whether anything was saved since the last call. Such saves come first.
     pub fn poll(&mut self) -> bool {
-        let code = sources::save_times(&self.tree);
+        let code = own_code::save_times(&self.tree);
         let scenarios = scenario_files::save_times(&self.tree);
         let changed = scenarios.iter().filter(|it| !self.scenarios.contains(it));
         let mut new: Vec<Save> = changed.map(|(_, name)| Save::Scenario(name.clone())).collect();

@@ -4,7 +4,7 @@
 use super::*;
 use crate::files::files_below;
 use course::StepRow;
-use restrictions::Task;
+use sources::Task;
 use std::collections::BTreeSet;
 
 const MOST_LINES: usize = 100;

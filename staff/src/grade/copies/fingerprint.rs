@@ -16,7 +16,7 @@ impl Fingerprint {
     pub(crate) fn of(source: &[u8]) -> Fingerprint {
         let mut fingerprint = Fingerprint::default();
         // Recursion could overflow the stack on a student's brackets.
-        let mut open = Vec::from_iter(restrictions::tokens(source));
+        let mut open = Vec::from_iter(sources::tokens(source));
         while let Some(tokens) = open.pop() {
             fingerprint.add_level(tokens, &mut open);
         }

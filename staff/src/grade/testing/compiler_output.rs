@@ -31,7 +31,7 @@ pub(crate) fn why_withheld(sources: &Tree) -> Option<String> {
 }
 
 fn reading_word(source: &[u8], has_macros: bool) -> Option<&'static str> {
-    let Ok(file) = restrictions::tokens(source) else {
+    let Ok(file) = sources::tokens(source) else {
         let text = String::from_utf8_lossy(source);
         return ["include", "path"].into_iter().find(|word| text.contains(word));
     };

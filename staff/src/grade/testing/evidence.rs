@@ -85,7 +85,7 @@ impl Evidence {
                 format!("{} has the unknown version {}", file.display(), evidence.version).into()
             );
         }
-        match evidence.sources.keys().find(|path| !restrictions::is_source(path)) {
+        match evidence.sources.keys().find(|path| !sources::is_source(path)) {
             Some(path) => {
                 Err(format!("{}: {} is not a source", file.display(), path.display()).into())
             }

@@ -4,7 +4,7 @@
 
 use handout::tree::Tree;
 use proc_macro2::{TokenStream, TokenTree};
-use restrictions::{MutableTypes, statics, tokens};
+use sources::{MutableTypes, statics, tokens};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 

@@ -22,7 +22,7 @@ use course::{
     without_values,
 };
 use handout::tree::{Tree, with_crates};
-use restrictions::with_proofs_for_statics;
+use sources::with_proofs_for_statics;
 use std::collections::BTreeMap;
 use std::iter;
 use std::path::{Path, PathBuf};

@@ -7,7 +7,7 @@ use crate::grade::uploads::files::{is_archive, name_without_archive_ending};
 use course::{Edition, edition, student_crates};
 use handout::editions;
 use handout::tree::Tree;
-use restrictions::{MAX_SOURCE_BYTES, MAX_SOURCE_FILES, is_source};
+use sources::{MAX_SOURCE_BYTES, MAX_SOURCE_FILES, is_source};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};

@@ -7,7 +7,7 @@ use course::{Course, Result, dependencies, student_crates};
 use handout::files::root;
 use handout::through::Through;
 use handout::tree;
-use restrictions::RESTRICTED;
+use sources::RESTRICTED;
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
@@ -160,7 +160,7 @@ fn the_warnings_agree_with_the_compiler_unless_a_macro_builds_the_path() {
     let lines = |text: &str| {
         let folder = Folder::with(&[]);
         folder.write("raft/src/lib.rs", text);
-        restrictions::check(&folder.at("")).iter().map(|it| it.line).collect::<Vec<_>>()
+        sources::check(&folder.at("")).iter().map(|it| it.line).collect::<Vec<_>>()
     };
     assert_eq!(lines(SOUND), []);
     for way_out in WAYS_OUT.iter().filter(|it| !it.starts_with("macro_rules!")) {

@@ -12,7 +12,8 @@ use std::sync::LazyLock;
 const PARENTS: [&str; 5] = ["docs", "kit", "labgob", "labrpc", "tests"];
 
 /// The folders that uploads from the handouts up to 2027.1 have under other names.
-const RENAMED: [&str; 4] = ["kit/cluster", "kit/raftlab", "kit/rules", "kit/step-rules"];
+const RENAMED: [&str; 5] =
+    ["kit/cluster", "kit/raftlab", "kit/restrictions", "kit/rules", "kit/step-rules"];
 
 /// Folders such as `kit/labrt` and `labrpc/src`.
 static FOLDERS: LazyLock<BTreeSet<String>> = LazyLock::new(|| {

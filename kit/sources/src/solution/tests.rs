@@ -12,7 +12,7 @@ impl Tree {
     fn with(files: &[(&str, &str)]) -> Tree {
         static COUNT: AtomicUsize = AtomicUsize::new(0);
         let number = COUNT.fetch_add(1, Ordering::Relaxed);
-        let root = env::temp_dir().join(format!("restrictions-{}-{number}", process::id()));
+        let root = env::temp_dir().join(format!("sources-{}-{number}", process::id()));
         for (path, text) in files {
             let path = root.join(path);
             fs::create_dir_all(path.parent().expect("a folder")).expect("writable");
