@@ -33,6 +33,11 @@ impl Error {
         Error { exit: Exit::KitFault, message: message.to_string() }
     }
 
+    /// The user has stopped the command, as with Ctrl-C.
+    pub fn stopped(message: impl Display) -> Error {
+        Error { exit: Exit::Interrupted(labos::signal::SIGINT), message: message.to_string() }
+    }
+
     /// Returns the findings of a check as an error, or `Ok` if there are none.
     pub fn of(found: &[String]) -> Result<()> {
         if found.is_empty() { Ok(()) } else { Err(Error::found(found.join("; "))) }

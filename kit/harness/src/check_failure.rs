@@ -130,7 +130,8 @@ impl CheckFailure {
     /// Names the place in the paper that demands something else, such as `figure 4`.
     #[must_use]
     pub fn with_source(mut self, source: &str) -> CheckFailure {
-        self.0.message += &format!(" ({source})");
+        let end_of_line = self.0.message.find('\n').unwrap_or(self.0.message.len());
+        self.0.message.insert_str(end_of_line, &format!(" ({source})"));
         self.0.said.source = Some(source.to_owned());
         self
     }

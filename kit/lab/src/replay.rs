@@ -113,8 +113,7 @@ pub fn simulate_and_keep(course: &Course, arguments: &TestArguments) -> Result<P
     let built = session.build(session.profile())?;
     let played = session.runner(&built).simulate_with_log(selected, seeds)?;
     let played = played.filter(|played| played.result.verdict != RunVerdict::Stopped);
-    let files =
-        played.ok_or(String::from("the simulation was stopped")).map_err(Error::usage)?.files;
+    let files = played.ok_or_else(|| Error::stopped("the simulation was stopped"))?.files;
     Ok(built.artifacts.replace(files, &RunId::simulated(&selected.test.name, seeds.last()))?)
 }
 

@@ -187,10 +187,10 @@ fn candidate_learns(cluster: &Cluster, replies: &ProtocolCounts) {
 fn not_adopted(what: &str, later: Term) -> CheckFailure {
     failure!(
         LaterTermAdopted,
-        "{what} {} s after a reply with a later term, while others were in term {later} (5.1; \
-         figure 2, rules for all servers)",
+        "{what} {} s after a reply with a later term, while others were in term {later}",
         REPLY_LIMIT.as_secs()
     )
+    .with_source("5.1; figure 2, rules for all servers")
 }
 
 /// Threads are delayed when they take a lock again that they have just released. A candidate has

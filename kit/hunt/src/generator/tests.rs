@@ -18,7 +18,11 @@ fn every_scenario_can_be_saved_and_read_and_every_step_is_generated() {
         assert_eq!(scenario.to_string().parse(), Ok(scenario), "{} {seed}", part.name);
     }
     // The last five are added afterwards, or only by one lab.
-    assert_eq!(kinds.len(), Step::TEMPLATES.len() - 5);
+    assert_eq!(
+        kinds.len(),
+        Step::TEMPLATES.len() - 5,
+        "add a move for a new action, or count it here"
+    );
 }
 
 #[test]

@@ -51,7 +51,7 @@ pub fn replay_and_keep(course: &Course, given: &TestArguments, record: &Path) ->
     let versions = origin_lines(&header.kit, header.processor.as_deref());
     let versions = draw_sections(&versions, terminal::width());
     let replayed = Replay { session, record, header }.follow(&built)?;
-    let (run, _) = replayed.ok_or(String::from("the replay was stopped")).map_err(Error::usage)?;
+    let (run, _) = replayed.ok_or_else(|| Error::stopped("the replay was stopped"))?;
     let problem = format!("{}\n{versions}", run.what.unwrap_or_default());
     run.files.ok_or_else(|| Error::usage(problem.trim_end().to_owned()))
 }

@@ -25,13 +25,9 @@ pub fn take_crate(course: &Course, name: &str) -> Result<String> {
         .find(|solved| solved.name == name)
         .ok_or(missing)
         .map_err(Error::usage)?;
-    let own = replace_sources(root(), solved)
-        .map_err(|error| {
-            format!(
-                "cannot replace {name}/src: {error}; your files are there, or else in {OWN_CODE}"
-            )
-        })
-        .map_err(Error::usage)?;
+    let own = replace_sources(root(), solved).map_err(|error| {
+        format!("cannot replace {name}/src: {error}; your files are there, or else in {OWN_CODE}")
+    })?;
     // Without rustfmt, some lines only look worse.
     let mut format = cargo();
     format.args(["fmt", "--package", name]).current_dir(root());

@@ -172,13 +172,15 @@ fn check_gap_lengths(
     cluster.ensure(2 * cases < all, || {
         let (id, when) = what;
         let text = format!(
-            "{when}, it stood for election after {unusual}; otherwise it did so after {usual} \
-             (5.2; figure 2, rules for followers)\n  cases      {cases} of {all} took {than} \
-             {limit:.3} s; {} ordinary waits were measured for comparison",
+            "{when}, it stood for election after {unusual}; otherwise it did so after {usual}\n  \
+             cases      {cases} of {all} took {than} {limit:.3} s; \
+             {} ordinary waits were measured for comparison",
             usual.0.len()
         );
         let example = failing.last().expect("half of the gaps fail");
-        CheckFailure::new(id, text).with_evidence(example.events.clone())
+        CheckFailure::new(id, text)
+            .with_source("5.2; figure 2, rules for followers")
+            .with_evidence(example.events.clone())
     });
 }
 
