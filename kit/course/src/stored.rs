@@ -1,5 +1,5 @@
-//! Turns what earlier releases have stored into today's values. The results of releases up to 2026.3
-//! contain only text.
+//! Turns what earlier releases have stored into today's values. The results of releases up to
+//! 2026.3 contain only text.
 
 mod steps;
 

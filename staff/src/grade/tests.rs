@@ -6,7 +6,7 @@ mod terms;
 use super::spreadsheet::Table;
 use super::{Arguments, grade};
 use crate::sample::Folder;
-use course::{Course, Error, Exit};
+use course::{Course, Exit};
 use std::fs;
 use std::path::Path;
 use std::process::Command;
@@ -16,9 +16,8 @@ fn a_mistyped_path_is_an_error_of_the_command() {
     let (paths, parts) = (vec!["../no such student".into()], vec![String::from("2A")]);
     let arguments = Arguments { paths, parts, out: Some("unused".into()), ..Arguments::default() };
     let problem = grade(&Course::load(), &arguments).expect_err("no submissions");
-    assert!(
-        matches!(problem, Error { exit: Exit::Usage, message: why } if why.starts_with("../no such student: "))
-    );
+    assert_eq!(problem.exit, Exit::Usage);
+    assert!(problem.message.starts_with("../no such student: "), "{problem}");
 }
 
 #[test]

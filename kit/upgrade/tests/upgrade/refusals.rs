@@ -100,10 +100,8 @@ fn a_handout_upgrades_only_trees_of_its_kind() {
 fn a_tree_in_which_someone_has_worked_is_not_a_handout() {
     let bench = Bench::new();
     bench.tree.append(RAFT, "// mine\n");
-    let read = Handout::read(&bench.tree.0).map(drop);
-    assert!(
-        matches!(read, Err(Error { exit: Exit::Usage, message: why }) if why.contains("lib.rs was changed"))
-    );
+    let why = Handout::read(&bench.tree.0).map(drop).expect_err("a changed handout");
+    assert!(why.exit == Exit::Usage && why.message.contains("lib.rs was changed"), "{why}");
 }
 
 #[test]
