@@ -120,7 +120,7 @@ pub fn parse(words: &[OsString], environment: Environment) -> Result<Arguments> 
             return Ok(Arguments { in_step, ..parse(rest, environment)? });
         }
         _ if words.iter().any(|word| word == "-h" || word == "--help") => Ok(Arguments::default()),
-        _ => Call::read(words, environment).map_err(Error::from).and_then(arguments_of),
+        _ => Call::read(words, environment).and_then(arguments_of),
     };
     read.map_err(|wrong| {
         Error::usage(wrong).and("\n`make help-all` lists the commands and their settings")

@@ -41,7 +41,7 @@ pub fn parse(words: &[OsString], environment: Environment) -> Result<Command> {
         [] => Err("no command given: name one, such as grade or handout".into()),
         _ if program_of(words) == Some(Program::Checks) => Ok(Command::OfChecks),
         _ if words.iter().any(|word| word == "-h" || word == "--help") => Ok(Command::Help),
-        _ => Call::read(words, environment).map_err(Error::from).and_then(command_of),
+        _ => Call::read(words, environment).and_then(command_of),
     };
     read.map_err(|wrong| {
         Error::usage(wrong).and("\n`make help-all` lists the commands and their settings")
@@ -60,7 +60,7 @@ fn command_of(call: Call) -> Result<Command> {
         "exercise" => exercise_arguments(&call).map(Command::Exercise),
         "grade" => grade_arguments(&call).map(Command::Grade),
         "appeal" => appeal_arguments(&call).map(Command::Appeal),
-        _ => Err(call.unknown().into()),
+        _ => Err(call.unknown()),
     }
 }
 

@@ -17,6 +17,7 @@ mod rules;
 mod sample;
 mod sanitize;
 mod spreadsheet;
+mod stored;
 mod students;
 mod testing;
 mod uploads;

@@ -12,7 +12,7 @@ mod variables;
 
 use crate::commands::{COMMANDS, Command, Program, overlap};
 use crate::settings::{self, Invalid, Row, Setting};
-use crate::{MAKE, SortedMap};
+use crate::{Error, MAKE, Result, SortedMap};
 use std::any::Any;
 use std::ffi::OsString;
 
@@ -56,10 +56,10 @@ pub type Environment<'e> = &'e dyn Fn(&str) -> Option<OsString>;
 impl Call {
     /// Reads the words after the program's name. It prints a notice for each setting that it
     /// ignores. The error says what is wrong with the command line.
-    pub fn read(words: &[OsString], environment: Environment) -> Result<Call, String> {
+    pub fn read(words: &[OsString], environment: Environment) -> Result<Call> {
         let text = |word: &OsString| word.to_string_lossy().into_owned();
         match words {
-            [] => Err(String::from("no command given")),
+            [] => Err(Error::usage("no command given")),
             [first, target, names @ ..] if first == "make" => {
                 let target = text(target);
                 let (command, part) =
@@ -167,18 +167,18 @@ impl Call {
     }
 
     /// Returns the words as text.
-    pub fn texts(&self) -> Result<Vec<String>, String> {
+    pub fn texts(&self) -> Result<Vec<String>> {
         let text = |word: &OsString| word.to_str().map(String::from).ok_or(unexpected(word));
         self.words.iter().map(text).collect()
     }
 
     /// Refuses more words than the command takes.
-    pub fn expect_at_most(&self, count: usize) -> Result<(), String> {
+    pub fn expect_at_most(&self, count: usize) -> Result<()> {
         self.words.get(count).map_or(Ok(()), |word| Err(unexpected(word)))
     }
 
     /// The error for a command of another program.
-    pub fn unknown(&self) -> String {
+    pub fn unknown(&self) -> Error {
         no_such_command(self.command.name)
     }
 
@@ -193,13 +193,13 @@ impl Call {
     }
 }
 
-fn no_such_command(name: &str) -> String {
+fn no_such_command(name: &str) -> Error {
     if name.starts_with('-') {
-        return format!("invalid option '{name}'");
+        return Error::usage(format!("invalid option '{name}'"));
     }
-    format!("no such command: {name}")
+    Error::usage(format!("no such command: {name}"))
 }
 
-fn unexpected(word: &OsString) -> String {
-    format!("unexpected argument {word:?}")
+fn unexpected(word: &OsString) -> Error {
+    Error::usage(format!("unexpected argument {word:?}"))
 }

@@ -2,7 +2,7 @@
 //! JSON and identifies the run. The choices follow, in the format of `labrt`.
 
 use crate::version::can_replay;
-use crate::{Simulation, TestRequest, version};
+use crate::{Error, Result, Simulation, TestRequest, version};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ffi::OsString;
@@ -60,10 +60,12 @@ impl ChoicesHeader {
     }
 
     /// Returns the settings with which the run was simulated.
-    pub fn simulation(&self) -> Result<Simulation, String> {
+    pub fn simulation(&self) -> Result<Simulation> {
         let value = |name: &str| self.settings.get(name).map(OsString::from);
         let request = TestRequest::from_variables(value);
-        request.map(|request| request.simulation).map_err(|unreadable| unreadable.problem)
+        request
+            .map(|request| request.simulation)
+            .map_err(|unreadable| Error::usage(unreadable.problem))
     }
 }
 
@@ -81,8 +83,8 @@ impl ChoicesFile {
 
     /// Reads a file. Returns an error if the file does not contain choices or has a different
     /// format or edition.
-    pub fn read(path: &Path) -> Result<ChoicesFile, String> {
-        let problem = |what: String| format!("{}: {what}", path.display());
+    pub fn read(path: &Path) -> Result<ChoicesFile> {
+        let problem = |what: String| Error::usage(format!("{}: {what}", path.display()));
         let text = fs::read_to_string(path).map_err(|error| problem(error.to_string()))?;
         ChoicesFile::parse(&text).map_err(problem)
     }

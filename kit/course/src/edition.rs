@@ -15,7 +15,7 @@ pub use blocks::Rendered;
 pub use names::Names;
 pub use outline::{Outline, StudentCrate};
 
-use crate::{Course, Part, Test, root, sorted};
+use crate::{Course, Error, Part, Result, Test, root, sorted};
 use read::Scope;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
@@ -66,7 +66,7 @@ pub fn translated(text: &str) -> String {
 
 impl Edition {
     /// Loads the edition of this process. The error says what is wrong with its table.
-    pub fn current() -> Result<&'static Edition, String> {
+    pub fn current() -> Result<&'static Edition> {
         match CURRENT.get() {
             Some(edition) => Ok(edition),
             None => Ok(read::edition(root(), &asked_folder(), Scope::Whole)?.install()),
@@ -81,19 +81,19 @@ impl Edition {
     }
 
     /// Loads all editions of a tree, the main one first.
-    pub fn all(tree: &Path) -> Result<Vec<Edition>, String> {
+    pub fn all(tree: &Path) -> Result<Vec<Edition>> {
         folders(tree).iter().map(|folder| read::edition(tree, folder, Scope::Whole)).collect()
     }
 
     /// Like [`Edition::all`], but leaves wrong rows out. So staff can change the main table without
     /// caring for the editions that they do not teach.
-    pub fn valid_rows_of_all(tree: &Path) -> Result<Vec<Edition>, String> {
+    pub fn valid_rows_of_all(tree: &Path) -> Result<Vec<Edition>> {
         folders(tree).iter().map(|folder| read::edition(tree, folder, Scope::ValidRows)).collect()
     }
 
     /// Loads the first edition that has this test, without its other tests. A test's process would
     /// spend more time on them than on a simulated seed.
-    pub fn with_test(source: &Path, function: &str) -> Result<Option<Edition>, String> {
+    pub fn with_test(source: &Path, function: &str) -> Result<Option<Edition>> {
         for folder in [asked_folder()].into_iter().chain(folders(root())) {
             // Only the whole table has the right line for an error.
             let edition = read::edition(root(), &folder, Scope::Test(function))
@@ -114,7 +114,7 @@ impl Edition {
         })
     }
 
-    pub(crate) fn whole_course(&self) -> Result<Course, String> {
+    pub(crate) fn whole_course(&self) -> Result<Course> {
         match self.has_all_tests {
             true => Ok(self.course.clone()),
             false => Ok(read::edition(root(), &self.folder, Scope::Whole)?.course),
@@ -123,12 +123,12 @@ impl Edition {
 
     /// Refuses the name of another edition than this one, which was loaded because no edition has
     /// that name.
-    pub(crate) fn check_asked(&self, asked: &str) -> Result<(), String> {
+    pub(crate) fn check_asked(&self, asked: &str) -> Result<()> {
         let main = self.name();
         if asked == main {
             return Ok(());
         }
-        Err(match other_names(root()).join(", ").as_str() {
+        Err(Error::kit_fault(match other_names(root()).join(", ").as_str() {
             "" => format!(
                 "this workspace has only the edition {main}, not {asked}: leave EDITION out"
             ),
@@ -136,7 +136,7 @@ impl Edition {
                 let all = format!("{main} (the default), {others}");
                 format!("there is no edition {asked:?}; the editions are {all}")
             }
-        })
+        }))
     }
 
     pub fn name(&self) -> &str {

@@ -60,6 +60,8 @@ impl Display for Error {
     }
 }
 
+impl std::error::Error for Error {}
+
 /// A plain message blames neither the user nor a solution.
 impl From<String> for Error {
     fn from(message: String) -> Error {

@@ -2,7 +2,7 @@
 //! and identifies the run. A length and a checksum follow, and then the entries of `labrt`.
 
 use crate::version::can_replay;
-use crate::{Run, RunVerdict, TestRequest, version};
+use crate::{Error, Result, Run, RunVerdict, TestRequest, version};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ffi::OsString;
@@ -84,9 +84,9 @@ impl RecordHeader {
     }
 
     /// Returns the settings with which the run was recorded.
-    pub fn request(&self) -> Result<TestRequest, String> {
+    pub fn request(&self) -> Result<TestRequest> {
         let value = |name: &str| self.settings.get(name).map(OsString::from);
-        TestRequest::from_variables(value).map_err(|unreadable| unreadable.problem)
+        TestRequest::from_variables(value).map_err(|unreadable| Error::usage(unreadable.problem))
     }
 
     /// The first line of the file.
@@ -115,8 +115,8 @@ impl RecordFile {
     }
 
     /// Reads a record of this edition. The error is one sentence.
-    pub fn read(path: &Path) -> Result<RecordFile, String> {
-        let problem = |what: String| format!("{}: {what}", path.display());
+    pub fn read(path: &Path) -> Result<RecordFile> {
+        let problem = |what: String| Error::usage(format!("{}: {what}", path.display()));
         let bytes = read_at_most(path, MAX_HEADER_BYTES + MAX_RECORD_BYTES);
         let record = RecordFile::parse(&bytes.map_err(|error| problem(error.to_string()))?);
         let record = record.map_err(problem)?;

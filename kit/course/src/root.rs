@@ -1,6 +1,7 @@
 //! Finds the tree that this program belongs to, at run time. A path that is compiled in would name
 //! the original of a tree that was copied with its `target` folder.
 
+use crate::Result;
 use std::env;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -35,10 +36,10 @@ fn first_root(mut places: impl Iterator<Item = PathBuf>) -> Option<PathBuf> {
 }
 
 /// Reads a text of the tree, without the carriage returns of Windows. The error names the file.
-pub(crate) fn read(path: impl AsRef<Path>) -> Result<String, String> {
+pub(crate) fn read(path: impl AsRef<Path>) -> Result<String> {
     let file = root().join(path);
     let text = fs::read_to_string(&file).map(|text| text.replace("\r\n", "\n"));
-    text.map_err(|error| format!("cannot read {}: {error}", file.display()))
+    text.map_err(|error| format!("cannot read {}: {error}", file.display()).into())
 }
 
 #[test]

@@ -3,6 +3,7 @@
 //! passes them on as text. The test's process applies them.
 
 use crate::settings::{OF_SIMULATION, Row};
+use crate::{Error, Result};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt;
@@ -87,8 +88,11 @@ pub(crate) fn changes_a_seed(name: &str) -> bool {
 
 impl Mode {
     /// Refuses a mode that this system lacks.
-    pub fn check_support(self) -> Result<(), String> {
-        if self == Mode::Process { labos::require_unix("MODE=process") } else { Ok(()) }
+    pub fn check_support(self) -> Result<()> {
+        match self {
+            Mode::Process => labos::require_unix("MODE=process").map_err(Error::usage),
+            _ => Ok(()),
+        }
     }
 }
 

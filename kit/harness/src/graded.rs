@@ -142,7 +142,7 @@ fn run(
             let is_supported = request.mode.check_support();
             (request, is_supported)
         }
-        Err(InvalidRequest { problem, rest }) => (*rest, Err(problem)),
+        Err(InvalidRequest { problem, rest }) => (*rest, Err(course::Error::usage(problem))),
     };
     labos::usage::lift_default_limits();
     crate::students_code::declare_kit();

@@ -1,7 +1,7 @@
 //! What each command is asked to do, whichever way the user has written it.
 
 use crate::select::part_named;
-use course::{Course, Mode, Part, RunShare, Seeds, TestRequest};
+use course::{Course, Mode, Part, Result, RunShare, Seeds, TestRequest};
 use std::ffi::OsString;
 use std::num::NonZeroU32;
 use std::path::PathBuf;
@@ -163,7 +163,7 @@ pub struct Place {
 }
 
 impl Place {
-    pub fn part_in<'c>(&self, course: &'c Course) -> Result<Option<&'c Part>, String> {
+    pub fn part_in<'c>(&self, course: &'c Course) -> Result<Option<&'c Part>> {
         self.part.as_ref().map(|word| part_named(course, word)).transpose()
     }
 }

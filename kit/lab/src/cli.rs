@@ -18,7 +18,7 @@ use crate::arguments::{
 use crate::run::artifacts::through_latest;
 use crate::scenario_files::InvalidFile;
 use course::settings;
-use course::{Call, Course, Environment, MAKE, edition};
+use course::{Call, Course, Environment, Error, MAKE, Result, edition};
 use std::ffi::OsString;
 use std::path::PathBuf;
 
@@ -112,7 +112,7 @@ pub fn parse(
     environment: Environment,
     course: &Course,
     invalid: &[InvalidFile],
-) -> Result<Command, String> {
+) -> Result<Command> {
     if let Some(help) = help(words) {
         return Ok(help);
     }
@@ -122,7 +122,7 @@ pub fn parse(
         [] => return Ok(Command::Next),
         [only] if is_version(only) => return Ok(Command::Version),
         [first, next, ..] if is_version(first) => {
-            return Err(format!("unexpected argument {next:?}"));
+            return Err(Error::usage(format!("unexpected argument {next:?}")));
         }
         _ => Call::read(words, environment)?,
     };
@@ -136,7 +136,7 @@ pub fn parse(
     command(&call)
 }
 
-fn command(call: &Call) -> Result<Command, String> {
+fn command(call: &Call) -> Result<Command> {
     let without_words = |command| call.expect_at_most(0).map(|()| command);
     match call.command.name {
         "test" | "sim" | "beyond" | "mit" => arguments::test(call).map(Command::Test),
@@ -148,7 +148,9 @@ fn command(call: &Call) -> Result<Command, String> {
         "keep" => match (call.get(settings::NAME), &call.texts()?[..]) {
             (Some(name), _) => Ok(Command::Keep(name)),
             (None, [name]) => Ok(Command::Keep(name.clone())),
-            _ => Err(format!("keep needs one name, as in {MAKE} keep NAME=late-request")),
+            _ => Err(Error::usage(format!(
+                "keep needs one name, as in {MAKE} keep NAME=late-request"
+            ))),
         },
         "merge" => stress::merge(call),
         "watch" if call.is_on(settings::ONCE) => {
@@ -165,7 +167,9 @@ fn command(call: &Call) -> Result<Command, String> {
         "next" => without_words(Command::Next),
         "list" => without_words(Command::List),
         "book" => without_words(Command::Book),
-        "upgrade" => Err(format!("run {MAKE} upgrade DIR=... in a newer clone or handout")),
+        "upgrade" => {
+            Err(Error::usage(format!("run {MAKE} upgrade DIR=... in a newer clone or handout")))
+        }
         "linear" => Ok(Command::Linear(call.words.clone())),
         "cluster" | "chaos" => Ok(Command::Cluster(arguments_of_cluster(call))),
         "mapreduce" => Ok(Command::MapReduce(arguments_of_job(call))),
@@ -174,7 +178,7 @@ fn command(call: &Call) -> Result<Command, String> {
     }
 }
 
-fn watch(call: &Call) -> Result<Command, String> {
+fn watch(call: &Call) -> Result<Command> {
     let (words, part) = selection(call)?;
     let jobs = call.get(settings::JOBS);
     let optimized = call.get(settings::OPTIMIZED);
@@ -184,7 +188,7 @@ fn watch(call: &Call) -> Result<Command, String> {
 
 /// Returns the words that select tests, and the part to which these must belong. Without such
 /// words, the part in a target selects all its tests.
-fn selection(call: &Call) -> Result<(Vec<String>, Option<String>), String> {
+fn selection(call: &Call) -> Result<(Vec<String>, Option<String>)> {
     let words = call.texts()?;
     let target = call.target.clone().unwrap_or_default();
     let part = match call.command.name {

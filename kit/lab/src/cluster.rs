@@ -6,7 +6,6 @@ use crate::select::parts_of;
 use crate::tasks::{Task, open};
 use course::{Course, Error, Exit, MAKE, Part, PartKey, Result, edition, root};
 use std::ffi::OsString;
-use std::path::Path;
 
 /// The students' crates that `raftlab` can run.
 const SERVICES: [&str; 2] = ["kvraft", "kvraft1"];
@@ -26,7 +25,7 @@ pub fn cluster(course: &Course, arguments: &[OsString]) -> Result<Exit> {
     let is_question =
         |word: &OsString| matches!(word.to_str(), Some("-h" | "--help" | "-V" | "--version"));
     if !arguments.iter().any(is_question) {
-        check_tasks(course, service).map_err(Error::usage)?;
+        check_tasks(course, service)?;
     }
     // The features are the crates of the service, which for `kvraft1` include `kvsrv1`.
     let features = if service.student_crate() == "kvraft1" { "kvraft1,kvsrv1" } else { "kvraft" };
@@ -38,7 +37,7 @@ pub fn cluster(course: &Course, arguments: &[OsString]) -> Result<Exit> {
     let mut cluster = Program::build_selected(&selection, "raftlab-cluster")?;
     // The user's options come last, and replace these.
     let data = edition().lasting_folder("cluster-data");
-    labos::files::rescue_folder(&edition().results_in(Path::new("target")).join("cluster"), &data)?;
+    crate::stored::rescue_cluster(&data)?;
     cluster.command.args(["--service", service.student_crate(), "--data"]).arg(data);
     let error = labos::process::replace_with(cluster.command.args(arguments));
     Err(cluster.cannot_start(&error))
@@ -46,17 +45,17 @@ pub fn cluster(course: &Course, arguments: &[OsString]) -> Result<Exit> {
 
 /// Refuses a service that is not written. A working one may have a task in code that it does not
 /// use, so one passed test turns the refusal into a notice.
-fn check_tasks(course: &Course, service: &Part) -> Result<(), String> {
+fn check_tasks(course: &Course, service: &Part) -> Result<()> {
     let OpenParts { needed, others } = OpenParts::find(course, service, &open(root()));
     let progress = Progress::kept();
     let works = service.tests.iter().any(|test| progress.of(&test.name) == Some(&Last::Passed));
     if let Some(first) = needed.first().filter(|_| !works) {
-        return Err(format!(
+        return Err(Error::usage(format!(
             "the cluster runs your {}, and needs {} first: {MAKE} watch-{first} shows the next \
              task",
             service.student_crate(),
             needed.join(", ")
-        ));
+        )));
     }
     for name in needed.iter().chain(&others) {
         eprintln!("NOTICE: {name} has open tasks, so a server may fail when it reaches one");

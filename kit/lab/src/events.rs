@@ -35,7 +35,7 @@ pub fn events(path: &Path) -> Result<Exit> {
 }
 
 fn read(path: &Path) -> Result<Trace> {
-    user_files::refuse_compressed(path).map_err(Error::usage)?;
+    user_files::refuse_compressed(path)?;
     let read = if path == Path::new("-") { file::read_standard_input() } else { file::read(path) };
     read.map_err(|error| format!("{}: {error}", path.display())).map_err(Error::usage)
 }

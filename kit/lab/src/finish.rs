@@ -17,7 +17,7 @@ use crate::steps::Verdict;
 use crate::tasks::open;
 use crate::text::counted;
 use crate::{grading, kept_runs, next, solution};
-use course::{Course, Error, Exit, Part, Result, RunVerdict, root};
+use course::{Course, Exit, Part, Result, RunVerdict, root};
 use play::{Play, Stop};
 use stages::Stage;
 use std::env;
@@ -42,7 +42,7 @@ fn parts<'c>(course: &'c Course, words: &[String]) -> Result<Vec<&'c Part>> {
     for word in words {
         match course.parts_named(word) {
             lab if lab.len() > 1 && !lab[0].is_beyond() => parts.extend(lab),
-            _ => parts.push(part_named(course, word).map_err(Error::usage)?),
+            _ => parts.push(part_named(course, word)?),
         }
     }
     Ok(parts)

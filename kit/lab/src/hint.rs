@@ -36,17 +36,17 @@ pub fn of(course: &Course, words: &[String], place: &Place, level: u32) -> Resul
     if !words.is_empty() {
         return of_tests(course, words, level);
     }
-    let part = place.part_in(course).map_err(Error::usage)?.unwrap_or_else(|| current_part(course));
+    let part = place.part_in(course)?.unwrap_or_else(|| current_part(course));
     if let Some(number) = place.step {
-        check_number(part, number).map_err(Error::usage)?;
+        check_number(part, number)?;
         if let Some(test) = &place.unit_test {
             return Ok(step::hint(part, number, Some(test), level, language_of_user()));
         }
         return Ok(of_step(part, number, failure_in_step(part, number)?.as_ref(), level));
     }
     if let Some(step) = kept_runs::failed_step().filter(|_| place.part.is_none()) {
-        let part = part_named(course, &step.part).map_err(Error::usage)?;
-        check_number(part, step.number).map_err(Error::usage)?;
+        let part = part_named(course, &step.part)?;
+        check_number(part, step.number)?;
         return Ok(of_step(part, step.number, Some(&step.failure), level));
     }
     // A learner who has turned to a part on request has left the other failures behind.
@@ -61,8 +61,8 @@ pub fn of(course: &Course, words: &[String], place: &Place, level: u32) -> Resul
         if let Some(test) = current.graded_test.filter(|it| progress.failure_of(it).is_some()) {
             return of_tests(course, &[test], level);
         }
-        let part = part_named(course, &current.part).map_err(Error::usage)?;
-        check_number(part, current.number).map_err(Error::usage)?;
+        let part = part_named(course, &current.part)?;
+        check_number(part, current.number)?;
         return Ok(of_step(part, current.number, current.failure.as_ref(), level));
     }
     let latest = kept_runs::latest_test_and_run().map(|(test, _)| test);

@@ -27,14 +27,14 @@ use crate::scenario_files::LAST_SHRUNK_FILE;
 use crate::session::{BuildOutput, RunLoop, Session, selected};
 use crate::stress::{lock_folder, setup};
 use crate::text::counted;
-use course::{Course, Error, Exit, MAKE, Result, Run, RunShare, RunVerdict, root};
+use course::{Course, Exit, MAKE, Result, Run, RunShare, RunVerdict, root};
 use std::fs;
 use std::time::{Duration, Instant};
 
 pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit> {
     let StressArguments { tests, modes, time, share, .. } = arguments;
     let selected = selected(course, tests)?;
-    let json = open_json(tests.json.as_deref()).map_err(Error::usage)?;
+    let json = open_json(tests.json.as_deref())?;
     let session = Session::begin(tests, selected)?;
     let is_optimized = tests.optimized == Some(true);
     let mut built = session.build(Profile::optimized_if(is_optimized))?;

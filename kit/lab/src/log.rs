@@ -69,7 +69,7 @@ fn read(path: &Path) -> Result<Log> {
         }
         false => path.to_owned(),
     };
-    user_files::refuse_compressed(&file).map_err(Error::usage)?;
+    user_files::refuse_compressed(&file)?;
     if !is_trace(&file).map_err(|error| problem(&error))? {
         let log = File::open(&file).map_err(|error| problem(&error))?;
         let mut log = lines(BufReader::new(log));
@@ -165,7 +165,7 @@ fn is_server_name(word: &str) -> bool {
 }
 
 fn print(log: Log, mut arguments: LogArguments) -> Result<io::Result<()>> {
-    arguments.check(&log).map_err(Error::usage)?;
+    arguments.check(&log)?;
     // Entries after the failure only show how the servers are stopped.
     let failure = log.entries.iter().position(|entry| entry.topic == "violation");
     let end = failure.filter(|_| !arguments.shows_all()).map_or(log.entries.len(), |at| at + 1);
@@ -222,7 +222,7 @@ impl LogArguments {
 
     /// Refuses what the log does not contain, because it is most likely a typo. If it comes from
     /// the environment, it is dropped instead.
-    fn check(&mut self, log: &Log) -> Result<(), String> {
+    fn check(&mut self, log: &Log) -> Result<()> {
         let found: SortedSet<&str> = log.entries.iter().map(|entry| entry.topic.as_str()).collect();
         let known =
             |topic: &str| topic == "all" || found.contains(topic) || TOPICS.contains(&topic);
@@ -254,9 +254,9 @@ impl LogArguments {
         Ok(())
     }
 
-    fn refuse(&self, setting: &Row, problem: String) -> Result<(), String> {
+    fn refuse(&self, setting: &Row, problem: String) -> Result<()> {
         if !self.inherited.contains(&setting.name()) {
-            return Err(problem);
+            return Err(Error::usage(problem));
         }
         Invalid::MustBe(String::from("something that this log contains"))
             .report_as_ignored(setting.name());

@@ -2,7 +2,7 @@
 //! `LOG=rfat=debug`. It would silently show nothing.
 
 use crate::own_code::sources;
-use course::{LogFilter, PRINTED_TOPIC, student_crates};
+use course::{Error, LogFilter, PRINTED_TOPIC, Result, student_crates};
 use std::collections::BTreeSet;
 use std::fs;
 use std::iter;
@@ -11,15 +11,15 @@ use std::path::Path;
 const TOPICS_OF_TESTS: [&str; 5] = ["applier", "client", "cluster", "history", PRINTED_TOPIC];
 
 /// Refuses a topic that no log line can have.
-pub fn check(filter: &LogFilter, workspace: &Path) -> Result<(), String> {
+pub fn check(filter: &LogFilter, workspace: &Path) -> Result<()> {
     let known = topics(workspace);
     let Some(wrong) = filter.unmatched_topic(&known) else { return Ok(()) };
     let known: Vec<&str> = known.iter().map(String::as_str).collect();
-    Err(format!(
+    Err(Error::usage(format!(
         "LOG={filter}: unknown topic {wrong:?}. The topics are {} (raft includes all that begin \
          with raft::)",
         known.join(", ")
-    ))
+    )))
 }
 
 fn topics(workspace: &Path) -> BTreeSet<String> {

@@ -15,11 +15,10 @@ const MAX_LISTED_SHARES: usize = 20;
 
 pub fn merge(files: &[PathBuf], json: Option<&Path>) -> Result<Exit> {
     let shares = files.iter().map(|file| Ok((file.as_path(), Results::read(file)?)));
-    let shares: Vec<(&Path, Results)> =
-        shares.collect::<Result<_, String>>().map_err(Error::usage)?;
+    let shares: Vec<(&Path, Results)> = shares.collect::<Result<_>>()?;
     let files = Vec::from_iter(shares.iter().map(|(file, results)| (results.share, *file)));
-    let whole = merge_all(shares).map_err(Error::usage)?;
-    if let Some(json) = open_json(json).map_err(Error::usage)? {
+    let whole = merge_all(shares)?;
+    if let Some(json) = open_json(json)? {
         json.write(&whole)?;
     }
     let colors = Colors::for_stdout();
@@ -40,19 +39,19 @@ pub fn merge(files: &[PathBuf], json: Option<&Path>) -> Result<Exit> {
 }
 
 /// Merges the results. The error names two files that do not belong together.
-fn merge_all<'c>(shares: Vec<(&Path, Results<'c>)>) -> Result<Results<'c>, String> {
+fn merge_all<'c>(shares: Vec<(&Path, Results<'c>)>) -> Result<Results<'c>> {
     let mut shares = shares.into_iter();
     let (first, mut whole) = shares.next().expect("the command line names a file");
     let mut added = vec![(first, whole.clone())];
     for (file, results) in shares {
         if let Some(difference) = first_mismatch(&whole, &results) {
             let (one, other) = (first.display(), file.display());
-            return Err(format!("cannot merge {one} and {other}: {difference}"));
+            return Err(Error::usage(format!("cannot merge {one} and {other}: {difference}")));
         }
         for (earlier, other) in &added {
             for (one, other) in results.tests.iter().zip(&other.tests) {
                 if let Some(runs) = one.done.first_overlap(&other.done) {
-                    return Err(format!(
+                    return Err(Error::usage(format!(
                         "cannot merge {} and {}: both have runs {}..{} of {} (is a share listed \
                          twice?)",
                         earlier.display(),
@@ -60,7 +59,7 @@ fn merge_all<'c>(shares: Vec<(&Path, Results<'c>)>) -> Result<Results<'c>, Strin
                         runs.start,
                         runs.end,
                         one.name
-                    ));
+                    )));
                 }
             }
         }

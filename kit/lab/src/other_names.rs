@@ -4,11 +4,14 @@
 use crate::progress::{Last, Progress};
 use crate::select::{is_known, notice_of_choice, usual_parts};
 use crate::tasks::open;
-use course::{Course, Part, SortedSet, Test, meaning_at_mit, older_meaning_at_mit, our_part, root};
+use course::{
+    Course, Error, Part, Result, SortedSet, Test, meaning_at_mit, older_meaning_at_mit, our_part,
+    root,
+};
 
 /// Translates the words that name parts or tests. The notices go to standard error, to keep them
 /// out of the results.
-pub fn translate(course: &Course, words: Vec<&mut String>) -> Result<(), String> {
+pub fn translate(course: &Course, words: Vec<&mut String>) -> Result<()> {
     for word in words {
         let notice = match is_ours(course, word) {
             true => collision(course, word, Standing::of_student),
@@ -40,7 +43,7 @@ fn split(word: &str) -> (&str, &str) {
 }
 
 /// Replaces another name with ours, and returns the notice. An unknown word stays as it is.
-fn replace(course: &Course, word: &mut String) -> Result<Option<String>, String> {
+fn replace(course: &Course, word: &mut String) -> Result<Option<String>> {
     let (prefix, name) = split(word);
     let (ours, notice) = if let Some(part) = our_part(name) {
         (format!("{prefix}{part}"), format!("{name} is {} here", described(course, part)))
@@ -50,7 +53,9 @@ fn replace(course: &Course, word: &mut String) -> Result<Option<String>, String>
     } else if let Some(lab) = meaning_at_mit(name).filter(|_| course.parts_named(name).is_empty()) {
         let parts = course.parts_named(lab).into_iter().map(|part| described(course, &part.name));
         let parts = parts.collect::<Vec<_>>().join(" or ");
-        return Err(format!("MIT's {name} matches no single part here: name {parts}"));
+        return Err(Error::usage(format!(
+            "MIT's {name} matches no single part here: name {parts}"
+        )));
     } else {
         return Ok(None);
     };

@@ -22,18 +22,13 @@ const PICTURE_FILE: &str = "picture.html";
 const PICTURE_MARK: &str = "default-src 'none'; style-src 'unsafe-inline'; script-src";
 
 /// Draws a failure that has just happened into its folder. Returns the path of the page.
-pub fn draw(
-    folder: &Path,
-    test: &Test,
-    run: &Run,
-    diagnosis: Diagnosis,
-) -> Result<PathBuf, String> {
+pub fn draw(folder: &Path, test: &Test, run: &Run, diagnosis: Diagnosis) -> Result<PathBuf> {
     let mut picture = Picture::read(folder)?;
     picture.commentary = commentary(Some(&Origin::current(test)), run);
     let notes = |trace| step_notes::for_picture(trace, None, Some(diagnosis.cause), folder, root());
     picture.notes = picture.trace.as_mut().and_then(notes);
     picture.commentary.diagnosis = Some(diagnosis);
-    write(picture, folder).map_err(|error| error.message)
+    write(picture, folder)
 }
 
 /// Returns the name of a run, and the comments of its scenario.

@@ -29,12 +29,9 @@ pub fn picture(course: &Course, shown: &ShownRun) -> Result<PathBuf> {
         let problem = "a picture is written next to its file: save the input, and name that file";
         return Err(Error::usage(problem));
     }
-    user_files::refuse_compressed(path).map_err(Error::usage)?;
-    let mut picture = if may_be_history(path) {
-        check_history(path)?
-    } else {
-        Picture::read(path).map_err(Error::usage)?
-    };
+    user_files::refuse_compressed(path)?;
+    let mut picture =
+        if may_be_history(path) { check_history(path)? } else { Picture::read(path)? };
     let folder = if path.file_name() == Some(trace::file::NAME.as_ref()) {
         &path.with_file_name("")
     } else {
@@ -111,7 +108,7 @@ fn check_history(path: &Path) -> Result<Picture> {
     linear.command.arg("--view").arg(&view).arg("--").arg(path).stdout(Stdio::null());
     let status = linear.command.status().map_err(|error| linear.cannot_start(&error))?;
     if view.exists() {
-        return Picture::read(&view).map_err(Error::usage);
+        return Picture::read(&view);
     }
     let path = path.display();
     if status.code() == Some(Exit::Usage.code().into()) {
@@ -130,7 +127,7 @@ fn a_file_that_does_not_fit_in_memory_is_refused() {
     let file = std::fs::File::create(&large).expect("the directory is writable");
     file.set_len(2 << 30).expect("a file may have holes");
     let refused = Picture::read(&large).expect_err("the file is too large");
-    assert!(refused.contains("2048 MiB is too large (limit 256 MiB): `head -c 200M FILE"));
+    assert!(refused.message.contains("2048 MiB is too large (limit 256 MiB): `head -c 200M FILE"));
 }
 
 #[test]
@@ -140,5 +137,5 @@ fn a_history_without_an_end_is_refused() {
     let endless = directory.join("endless.json");
     std::os::unix::fs::symlink("/dev/zero", &endless).expect("the directory is writable");
     let refused = Picture::read(&endless).expect_err("the history is too large");
-    assert!(refused.contains("too large (limit 256 MiB): write it again"), "{refused}");
+    assert!(refused.message.contains("too large (limit 256 MiB): write it again"), "{refused}");
 }

@@ -90,7 +90,7 @@ pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit> {
         return Err(usage_error());
     };
     let selected = *selected;
-    let json = open_json(arguments.json.as_deref()).map_err(Error::usage)?;
+    let json = open_json(arguments.json.as_deref())?;
     let session = Session::begin(arguments, tests)?;
     let mut results = Results::new(&session.tests, Mode::Sim, 1);
     let replay = Replay { session: &session, selected, seeds, shrunk_from: *shrunk_from };
@@ -249,7 +249,7 @@ pub fn with_choices(
         }
         return Ok((arguments, None));
     };
-    let header = ChoicesFile::read(file).map_err(Error::usage)?.header;
+    let header = ChoicesFile::read(file)?.header;
     let is_other = |given: &Seeds| *given != Seeds::one(header.seed);
     if arguments.selectors.iter().any(|given| !header.test.starts_with(given.as_str()))
         || arguments.request.seeds.as_ref().is_some_and(is_other)
@@ -262,7 +262,7 @@ pub fn with_choices(
             "{file} contains the choices of {test} with seed {seed}: {message}"
         )));
     }
-    let simulation = header.simulation().map_err(Error::usage)?;
+    let simulation = header.simulation()?;
     arguments.request.simulation = simulation.on_backend_of(&arguments.request.simulation);
     arguments.request.mode = Mode::Sim;
     // The seed alone does not generate a scenario that a hunt has shrunk. In another release, it

@@ -11,7 +11,7 @@ use std::io::{self, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-const FOLDER: &str = "scenarios";
+pub const FOLDER: &str = "scenarios";
 
 /// The folder of the scenarios that come with the kit.
 const EXAMPLES_FOLDER: &str = "docs/scenarios";
@@ -68,7 +68,7 @@ pub fn add_to(course: &mut Course, workspace: &Path) -> Vec<InvalidFile> {
         } else if !used.insert(name.clone()) {
             Err(format!("another scenario has the name {name}"))
         } else {
-            check_name(course, &name)
+            check_name(course, &name).map_err(|error| error.message)
         };
         let named = named.map_err(|why| format!(" {why}; rename the file"));
         match named.and_then(|()| read(file)) {
@@ -79,7 +79,8 @@ pub fn add_to(course: &mut Course, workspace: &Path) -> Vec<InvalidFile> {
     if !edition().is_main() {
         let shared = workspace.join(FOLDER);
         valid.extend(playable_files(course, &shared, &mut used, &mut invalid));
-        valid.extend(playable_files(course, &earlier_folder(workspace), &mut used, &mut invalid));
+        let earlier = crate::stored::folder_of_scenarios(workspace);
+        valid.extend(playable_files(course, &earlier, &mut used, &mut invalid));
     }
     // A student's file takes the place of an example with the same name.
     let mut examples = Vec::new();
@@ -99,21 +100,6 @@ pub fn add_to(course: &mut Course, workspace: &Path) -> Vec<InvalidFile> {
         course.add_examples(part.name, take_files_of(part, &mut examples));
     }
     invalid
-}
-
-/// Returns the folder in which version 2026.5 has kept the scenarios of another edition.
-fn earlier_folder(workspace: &Path) -> PathBuf {
-    let target = course::ask_for_target_directory().unwrap_or_else(|| workspace.join("target"));
-    let own = edition().own(FOLDER);
-    let earlier = target.join(&own);
-    if fs::read_dir(&earlier).is_ok_and(|mut files| files.next().is_some()) {
-        eprintln!(
-            "NOTICE: there are scenarios in {}, which `cargo clean` deletes: move them to {}",
-            short(&earlier).display(),
-            own.display()
-        );
-    }
-    earlier
 }
 
 /// Returns the valid scenarios in a folder whose names are not used yet.
@@ -255,9 +241,9 @@ fn read_start(file: &Path) -> io::Result<Vec<u8>> {
 
 /// A scenario's name is also that of a test, and of a folder in `target/lab`. Commands must be able
 /// to name it without quotes.
-fn check_name(course: &Course, name: &str) -> Result<(), String> {
+fn check_name(course: &Course, name: &str) -> Result<()> {
     if name.contains(char::REPLACEMENT_CHARACTER) {
-        return Err(String::from("the name is not UTF-8"));
+        return Err(Error::usage("the name is not UTF-8"));
     }
     let is_allowed = |character: char| {
         let is_visible = !character.is_whitespace() && !character.is_control();
@@ -269,26 +255,30 @@ fn check_name(course: &Course, name: &str) -> Result<(), String> {
         && name.chars().all(is_allowed)
         && name.chars().count() <= MAX_NAME_LENGTH;
     if !is_plain {
-        return Err(format!(
+        return Err(Error::usage(format!(
             "{name:?} is not a valid name: use up to {MAX_NAME_LENGTH} letters, digits, - and _, \
              as in late-request"
-        ));
+        )));
     }
     if labos::files::is_device_name(name) {
-        return Err(format!("this system uses the name {name} for a device"));
+        return Err(Error::usage(format!("this system uses the name {name} for a device")));
     }
     let is_taken = course.test(name).is_some_and(|(_, test)| test.scenario.is_none())
         || !course.parts_named(name).is_empty()
         || hides_part(name)
         || name == "latest"
         || [RUNNING_PREFIX, "scenarios-"].iter().any(|prefix| name.starts_with(prefix));
-    if is_taken { Err(format!("the kit uses the name {name} itself")) } else { Ok(()) }
+    if is_taken {
+        Err(Error::usage(format!("the kit uses the name {name} itself")))
+    } else {
+        Ok(())
+    }
 }
 
 /// Refuses a command that names an invalid scenario.
-pub fn refuse_named(invalid: &[InvalidFile], words: &[String]) -> Result<(), String> {
+pub fn refuse_named(invalid: &[InvalidFile], words: &[String]) -> Result<()> {
     let named = invalid.iter().find(|file| words.contains(&file.name));
-    named.map_or(Ok(()), |file| Err(file.problem.clone()))
+    named.map_or(Ok(()), |file| Err(Error::usage(file.problem.clone())))
 }
 
 /// The scenario that a hunt has shrunk, unless another scenario has failed since.
@@ -302,7 +292,7 @@ fn last_failed_scenario() -> Result<PathBuf> {
 /// Copies the scenario of the last failure to the student's folder. Returns the text to print.
 pub fn keep(course: &Course, name: &str, workspace: &Path) -> Result<String> {
     let name = name.strip_suffix(".txt").unwrap_or(name);
-    check_name(course, name).map_err(Error::usage)?;
+    check_name(course, name)?;
     let last = last_failed_scenario()?;
     if !last.exists() {
         let nothing = course::translated(&format!(

@@ -27,12 +27,12 @@ pub fn select<'c>(course: &'c Course, words: &[String]) -> Result<Vec<SelectedTe
 }
 
 /// Returns the one part of the course that a word names.
-pub fn part_named<'c>(course: &'c Course, word: &str) -> Result<&'c Part, String> {
+pub fn part_named<'c>(course: &'c Course, word: &str) -> Result<&'c Part> {
     match course.parts_named(word)[..] {
         [part] if !part.is_beyond() => Ok(part),
         _ => {
             let names: Vec<&str> = parts_of(course).map(|part| part.name.as_str()).collect();
-            Err(format!("no part is called {word:?}\nparts  {}", names.join(" ")))
+            Err(Error::usage(format!("no part is called {word:?}\nparts  {}", names.join(" "))))
         }
     }
 }

@@ -19,7 +19,7 @@ use crate::run::runner::{Runner, draw_seed};
 use crate::run::schedule::default_jobs;
 use crate::run::verdict::TestLimits;
 use crate::select::{SelectedTest, check_all_in_part, runnable_in_processes, select};
-use course::{Course, Error, Mode, Part, Result, Seeds, root};
+use course::{Course, Mode, Part, Result, Seeds, root};
 use std::sync::Mutex;
 use std::thread::available_parallelism;
 use std::time::Duration;
@@ -28,7 +28,7 @@ pub fn selected<'c>(
     course: &'c Course,
     arguments: &TestArguments,
 ) -> Result<Vec<SelectedTest<'c>>> {
-    arguments.request.mode.check_support().map_err(Error::usage)?;
+    arguments.request.mode.check_support()?;
     let mut words = arguments.selectors.clone();
     let kept = parts_with_scenarios(course, arguments).filter_map(|part| course.scenarios(part));
     words.extend(kept.map(|part| part.name.clone()));
@@ -117,7 +117,7 @@ impl<'s> Session<'s> {
     /// Checks the topics in `LOG`, then builds the test binaries.
     pub fn build(&self, profile: Profile) -> Result<BuildOutput> {
         if let Some(filter) = &self.arguments.request.log_filter {
-            log_topics::check(filter, root()).map_err(Error::usage)?;
+            log_topics::check(filter, root())?;
         }
         // A finish has compiled the tests before its first stage.
         let cargo = Cargo::new(&self.interrupt).quiet_if(self.arguments.outlook.is_some());

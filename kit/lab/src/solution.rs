@@ -23,11 +23,11 @@ use std::path::{Path, PathBuf};
 type Sources = BTreeMap<PathBuf, Source>;
 
 pub fn solution(course: &Course, place: &Place) -> Result<String> {
-    let solutions = read().map_err(Error::usage)?;
-    let named = place.part_in(course).map_err(Error::usage)?;
+    let solutions = read()?;
+    let named = place.part_in(course)?;
     let part = named.unwrap_or_else(|| current_part(course));
     let step = match place.step {
-        Some(number) => check_number(part, number).map(|()| Some(number)).map_err(Error::usage)?,
+        Some(number) => check_number(part, number).map(|()| Some(number))?,
         None if place.is_whole_part => None,
         None => match current_step(course, part)? {
             // The code of an earlier part's step would undo the work on this part.
@@ -77,24 +77,27 @@ pub fn is_available() -> bool {
     root().join(Solutions::FILE).exists()
 }
 
-fn read() -> Result<Solutions, String> {
+fn read() -> Result<Solutions> {
     let file = Solutions::FILE;
     let advice = format!("run {MAKE} upgrade DIR=... in a clone of the kit");
     if is_available() {
         let bytes = fs::read(root().join(file)).unwrap_or_default();
-        return Solutions::decode(&bytes).ok_or(format!("{file} is damaged: {advice}"));
+        return Solutions::decode(&bytes)
+            .ok_or(Error::usage(format!("{file} is damaged: {advice}")));
     }
     if Originals::read(root()).hashes.iter().any(|(path, _)| path == Path::new(file)) {
-        return Err(format!("{file} is missing, because Git does not track the answers: {advice}"));
+        return Err(Error::usage(format!(
+            "{file} is missing, because Git does not track the answers: {advice}"
+        )));
     }
-    Err(match root().join("staff").is_dir() {
+    Err(Error::usage(match root().join("staff").is_dir() {
         true => format!(
             "this clone is the reference itself; to do the labs, run {MAKE} learn DIR=../my-raft"
         ),
         false => format!(
             "a handout for a class contains no solutions: try {MAKE} hint, or ask your staff"
         ),
-    })
+    }))
 }
 
 /// Everything below a `// ---- FILE` line can be pasted into that file.

@@ -11,7 +11,7 @@ pub use failed_step::{TestedSteps, test_steps};
 use crate::progress::{Last, Progress};
 use crate::run::unit_tests::{DOES_NOT_APPLY, UnitFailure};
 use crate::tasks::Task;
-use course::{Cause, Part, StepRow};
+use course::{Cause, Error, Part, Result, StepRow};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Step {
@@ -108,12 +108,14 @@ impl Verdict {
 }
 
 /// Refuses the number of a step that a part does not have.
-pub fn check_number(part: &Part, number: usize) -> Result<(), String> {
+pub fn check_number(part: &Part, number: usize) -> Result<()> {
     let name = &part.name;
     match part.steps().len() {
-        0 => Err(format!("{name} has no steps in this workspace: leave STEP out")),
+        0 => Err(Error::usage(format!("{name} has no steps in this workspace: leave STEP out"))),
         count if (1..=count).contains(&number) => Ok(()),
-        count => Err(format!("{name} has no step {number}; its steps are 1 to {count}")),
+        count => {
+            Err(Error::usage(format!("{name} has no step {number}; its steps are 1 to {count}")))
+        }
     }
 }
 

@@ -34,9 +34,12 @@ pub fn start_of(path: &Path) -> Vec<u8> {
 }
 
 /// Refuses a file that gzip has compressed.
-pub fn refuse_compressed(path: &Path) -> Result<(), String> {
+pub fn refuse_compressed(path: &Path) -> Result<()> {
     if !start_of(path).starts_with(b"\x1f\x8b") {
         return Ok(());
     }
-    Err(format!("{}: the file is compressed: unpack it with `gzip -dk`", path.display()))
+    Err(Error::usage(format!(
+        "{}: the file is compressed: unpack it with `gzip -dk`",
+        path.display()
+    )))
 }

@@ -21,7 +21,7 @@ fn run() -> Result<String> {
     if words.first().is_none_or(|word| word != "make") {
         return Err(usage());
     }
-    let call = Call::read(&words, &|name| env::var_os(name)).map_err(Error::usage)?;
+    let call = Call::read(&words, &|name| env::var_os(name))?;
     let directory = call.get(settings::UPGRADED_DIR).ok_or_else(usage)?;
     upgrade::upgrade(&directory, call.is_on(settings::FORCE), |_| Handout::read(root()))
 }

@@ -17,7 +17,7 @@ const MAPREDUCE: [&str; 4] =
 /// Returns the editions of this tree, the main one first.
 pub fn all() -> Result<&'static [Edition]> {
     static ALL: LazyLock<Result<Vec<Edition>>> =
-        LazyLock::new(|| Ok(Edition::valid_rows_of_all(root())?));
+        LazyLock::new(|| Edition::valid_rows_of_all(root()));
     ALL.as_deref().map_err(Clone::clone)
 }
 

@@ -20,7 +20,7 @@ fn run() -> Result<String> {
     if words.first().is_none_or(|word| word != "make") {
         return Err(usage());
     }
-    let call = Call::read(&words, &|name| env::var_os(name)).map_err(Error::usage)?;
+    let call = Call::read(&words, &|name| env::var_os(name))?;
     let order = Order::of(&call).map_err(Error::usage)?;
     match call.command.name {
         "handout" => handout::make(&course, &order),

@@ -40,15 +40,7 @@ impl Kind {
     /// Returns the kind of a saved part's policy, unless no tests have decided its points.
     fn of_saved(grade: &PartGrade, course: &Course) -> Option<Kind> {
         grade.tests.first()?;
-        // The grades of 2027.1 and earlier do not name their policy, but their tests show it.
-        let mut owners = grade.tests.iter().filter_map(|test| Some(course.test(&test.test)?.0));
-        let is_extra = |owner: &Part| owner.name != grade.part && owner.in_course() == grade.part;
-        Some(match grade.policy {
-            Some(policy) => policy.name,
-            None if owners.any(is_extra) => Kind::Recommended,
-            None if grade.tests.iter().any(|test| test.runs > 1) => Kind::File,
-            None => Kind::Mit,
-        })
+        Some(grade.policy.map_or_else(|| super::stored::policy_of(grade, course), |it| it.name))
     }
 
     fn describe(self) -> &'static str {

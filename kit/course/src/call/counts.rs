@@ -1,12 +1,12 @@
 //! `RUNS`, `SEEDS` and `N` all say how many, so on make's command line they stand for each other.
 
 use super::Call;
-use crate::Mode;
 use crate::settings::{CHECK, MODE, N, RUNS, Row, SEED, SEEDS};
+use crate::{Mode, Result};
 use std::num::NonZeroU32;
 
 /// Only `make test` gives two of the names different meanings: its `SEEDS` also chooses simulation.
-pub(super) fn accept_other_names(call: &mut Call) -> Result<(), String> {
+pub(super) fn accept_other_names(call: &mut Call) -> Result<()> {
     let simulates = match call.command.name {
         "test" => call.get(MODE) == Some(Mode::Sim) || call.get(CHECK).is_some(),
         name => ["sim", "beyond"].contains(&name),

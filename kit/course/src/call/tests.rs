@@ -1,21 +1,21 @@
 //! The rules that hold for all settings. `lab` and `staff` test what each one does.
 
 use super::*;
-use crate::Make;
 use crate::commands::MITS_TARGET;
 use crate::make::unknown_setting_notice;
 use crate::settings::Inherited;
+use crate::{Make, Result};
 use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::RngSeed;
 use std::env;
 
-fn read(words: &[&str], name: &str, value: &str) -> Result<Call, String> {
+fn read(words: &[&str], name: &str, value: &str) -> Result<Call> {
     let words: Vec<OsString> = words.iter().map(OsString::from).collect();
     Call::read(&words, &|asked| (asked == name).then(|| value.into()))
 }
 
-fn given(target: &str, name: &str, value: &str) -> Result<Call, String> {
+fn given(target: &str, name: &str, value: &str) -> Result<Call> {
     read(&["make", target, name], name, value)
 }
 

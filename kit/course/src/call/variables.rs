@@ -4,11 +4,11 @@ use super::{Call, Environment, Source, Value, counts};
 use crate::commands::overlap;
 use crate::make::unknown_setting_notice;
 use crate::settings::{self, Inherited, Invalid, Row, switch};
-use crate::{MAKE, Make};
+use crate::{Error, MAKE, Make, Result};
 use std::ffi::OsString;
 
 impl Call {
-    pub(super) fn read_variables(&mut self, environment: Environment) -> Result<(), String> {
+    pub(super) fn read_variables(&mut self, environment: Environment) -> Result<()> {
         for notice in self.given.iter().filter_map(|name| unknown_setting_notice(name)) {
             eprintln!("{notice}");
         }
@@ -37,7 +37,7 @@ impl Call {
 
     /// Takes the value under the first of the row's names that has one. The command line
     /// comes before the environment.
-    fn read_row(&mut self, row: &'static Row) -> Result<(), String> {
+    fn read_row(&mut self, row: &'static Row) -> Result<()> {
         let is_inherited = match row.inherited {
             Inherited::Never => false,
             Inherited::WithMakesWords => self.target.is_some(),
@@ -62,7 +62,7 @@ impl Call {
     }
 
     /// Reads a variable, if it is set, as the value of a row.
-    pub(super) fn take(&mut self, row: &'static Row, name: &str) -> Result<(), String> {
+    pub(super) fn take(&mut self, row: &'static Row, name: &str) -> Result<()> {
         let Some(value) = self.variable(name) else { return Ok(()) };
         let source = if self.is_given(name) { Source::MakesWords } else { Source::Environment };
         let is_strict = self.command.is_strict && overlap(row.commands, self.command.name);
@@ -73,14 +73,14 @@ impl Call {
                 self.variables.remove(name);
                 return Ok(());
             }
-            Err(why) => return Err(why.message(&row.label(), &value)),
+            Err(why) => return Err(Error::usage(why.message(&row.label(), &value))),
         };
         if row.is_for_words {
             let words: &Vec<OsString> = content.downcast_ref().expect("such a row has words");
             // Another program's variable may contain that program's flags.
             match self.read_flags(words) {
                 Err(why) if source == Source::Environment && !is_strict => {
-                    Invalid::Because(why).report_as_ignored(name);
+                    Invalid::Because(why.message).report_as_ignored(name);
                     self.forget_words();
                     return Ok(());
                 }
@@ -92,7 +92,7 @@ impl Call {
     }
 
     /// Drops a setting that this command does not take. The command line gets a notice or an error.
-    fn leave_out(&mut self, name: &str) -> Result<(), String> {
+    fn leave_out(&mut self, name: &str) -> Result<()> {
         let Some(value) = self.variables.remove(name) else { return Ok(()) };
         let Some(target) = &self.target else { return Ok(()) };
         let asks_for_it = |row: &Row| {
@@ -100,7 +100,7 @@ impl Call {
             row.names().any(|known| known == name) && !is_off
         };
         match (self.refusal(&asks_for_it), self.is_given(name)) {
-            (Some(refusal), true) => return Err(refusal),
+            (Some(refusal), true) => return Err(Error::usage(refusal)),
             (Some(refusal), false) => {
                 eprintln!("NOTICE: {name} in the environment is ignored; {refusal}");
             }

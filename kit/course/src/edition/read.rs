@@ -1,7 +1,7 @@
 //! Reads and checks the table of an edition. Each error names the file and the line.
 
 use super::{DEFAULT_EDITION, Edition, Names, Outline, table_in};
-use crate::{Course, Part, sorted, stored};
+use crate::{Course, Error, Part, Result, sorted, stored};
 use serde::Deserialize;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -31,7 +31,7 @@ pub(super) enum Scope<'f> {
 }
 
 /// Reads the edition in a folder of a tree.
-pub(super) fn edition(tree: &Path, folder: &Path, scope: Scope) -> Result<Edition, String> {
+pub(super) fn edition(tree: &Path, folder: &Path, scope: Scope) -> Result<Edition> {
     let main = match folder.file_name() {
         Some(_) => Some(edition(tree, Path::new(""), scope)?.course),
         None => None,
@@ -61,7 +61,7 @@ pub(super) fn edition(tree: &Path, folder: &Path, scope: Scope) -> Result<Editio
         return Ok(edition);
     }
     if edition.course.parts.is_empty() {
-        return Err(file.error_at(0, "the table has no [[part]]"));
+        return Err(Error::kit_fault(file.error_at(0, "the table has no [[part]]")));
     }
     if main.is_some() {
         // Shared parts have brought their hunts and their parts beyond the course with them.
@@ -76,7 +76,7 @@ pub(super) fn edition(tree: &Path, folder: &Path, scope: Scope) -> Result<Editio
 }
 
 impl TableFile {
-    fn read(tree: &Path, folder: &Path, scope: Scope) -> Result<TableFile, String> {
+    fn read(tree: &Path, folder: &Path, scope: Scope) -> Result<TableFile> {
         let path = table_in(folder);
         let file = tree.join(&path);
         let text = fs::read_to_string(&file);
@@ -89,19 +89,21 @@ impl TableFile {
         }
     }
 
-    fn parse(&self, text: &str) -> Result<Table, String> {
+    fn parse(&self, text: &str) -> Result<Table> {
         toml::from_str(text).map_err(|error: toml::de::Error| {
-            self.error_at(error.span().map_or(0, |span| span.start), error.message())
+            self.error_at(error.span().map_or(0, |span| span.start), error.message()).into()
         })
     }
 
     /// Adds what the rows of an earlier table lack, and returns its outline.
-    fn complete_earlier(&self, rows: &mut [Spanned<Part>]) -> Result<Outline, String> {
+    fn complete_earlier(&self, rows: &mut [Spanned<Part>]) -> Result<Outline> {
         let added = self.parse(stored::ADDED_TO_TABLE)?;
         for row in rows.iter_mut().map(Spanned::get_mut) {
             if row.package == "kvsrv1-tests" {
                 let advice = "make your changes in the table of the present version";
-                return Err(self.error_at(0, &format!("this table of 2026 is outdated: {advice}")));
+                return Err(Error::kit_fault(
+                    self.error_at(0, &format!("this table of 2026 is outdated: {advice}")),
+                ));
             }
             for known in added.part.iter().map(Spanned::get_ref).filter(|it| it.name == row.name) {
                 row.scenarios = known.scenarios.clone();
@@ -157,12 +159,14 @@ impl Edition {
     }
 
     /// Checks that the outline names only what exists.
-    fn check_outline(&self, tree: &Path, file: &TableFile) -> Result<(), String> {
+    fn check_outline(&self, tree: &Path, file: &TableFile) -> Result<()> {
         let Outline { labs, crates, targets, other_names, .. } = &self.outline;
         for folder in self.outline.package_folders() {
             if !tree.join(&folder).is_dir() {
                 let name = folder.rsplit('/').next().unwrap_or_default().trim_end_matches("-tests");
-                return Err(file.error_at_word(name, &format!("there is no package {folder}")));
+                return Err(Error::kit_fault(
+                    file.error_at_word(name, &format!("there is no package {folder}")),
+                ));
             }
         }
         for (position, student) in crates.iter().enumerate() {
@@ -171,7 +175,7 @@ impl Edition {
                 if !is_earlier && !self.outline.has_package(used) {
                     let problem =
                         format!("{} uses {used}, which is not an earlier crate", student.name);
-                    return Err(file.error_at_word(used, &problem));
+                    return Err(Error::kit_fault(file.error_at_word(used, &problem)));
                 }
             }
         }
@@ -179,7 +183,9 @@ impl Edition {
         for words in labs.keys().chain(tested).chain(other_names.values()) {
             for word in words.split_whitespace() {
                 if self.course.parts_named(word).is_empty() {
-                    return Err(file.error_at_word(words, &format!("no part belongs to {word}")));
+                    return Err(Error::kit_fault(
+                        file.error_at_word(words, &format!("no part belongs to {word}")),
+                    ));
                 }
             }
         }

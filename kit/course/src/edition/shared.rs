@@ -1,7 +1,7 @@
 //! The files that an edition shares with the main one, as that edition reads them.
 
 use super::{DEFAULT_EDITION, Edition};
-use crate::{Part, root};
+use crate::{Part, Result, root};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -31,7 +31,7 @@ impl Edition {
     }
 
     /// Reads a page of the tree. A handout's pages and an edition's own need no rendering.
-    pub fn read_page(&self, path: &Path) -> Result<String, String> {
+    pub fn read_page(&self, path: &Path) -> Result<String> {
         let text = root::read(path)?;
         if self.name() != DEFAULT_EDITION && path.starts_with(&self.folder) {
             return Ok(text);
@@ -72,7 +72,7 @@ impl Edition {
     }
 
     /// Reads that file. If there is none, the shared tests have the main edition's rows.
-    pub fn read_coverage(&self) -> Result<String, String> {
+    pub fn read_coverage(&self) -> Result<String> {
         if self.is_main() || root().join(self.coverage_file()).exists() {
             return root::read(self.coverage_file());
         }

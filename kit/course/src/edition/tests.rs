@@ -1,5 +1,5 @@
 use super::*;
-use crate::PartKey;
+use crate::{PartKey, Result};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use std::collections::BTreeSet;
@@ -16,7 +16,7 @@ same_as = "2A"
 renamed = { re_election_2a = "again_1a" }
 "#;
 
-fn third(table: &str) -> Result<Edition, String> {
+fn third(table: &str) -> Result<Edition> {
     let tree = tempfile::tempdir().unwrap();
     for name in ["raft", "tests"] {
         symlink(root().join(name), tree.path().join(name)).unwrap();
@@ -64,7 +64,10 @@ fn an_error_in_a_table_names_the_file_and_the_line() {
         ("renamed", "[[part]]\nname = \"1B\"\nsame_as = \"3R\"\n#", "9: `crates` in [edition]"),
     ] {
         let error = third(&THIRD.replace(right, wrong)).expect_err(wrong);
-        assert!(error.starts_with(&format!("editions/third/course.toml:{expected}")), "{error}");
+        assert!(
+            error.message.starts_with(&format!("editions/third/course.toml:{expected}")),
+            "{error}"
+        );
     }
 }
 
@@ -210,7 +213,7 @@ fn an_error_in_a_page_names_the_file_and_the_line() {
         ("`speed_3a`", "speed_3a has no counterpart"),
     ] {
         let rendered = edition.render("a.md", &format!("# 标题\n{line}\n"));
-        let error = rendered.map_or_else(|error| error, |page| page.missing.concat());
+        let error = rendered.map_or_else(|error| error.message, |page| page.missing.concat());
         assert!(error.starts_with(&format!("a.md:2: {expected}")), "{error}");
     }
 }
@@ -233,13 +236,13 @@ proptest! {
         let edition = of_2026();
         for page in pieces.windows(5) {
             let error = edition.render("a.md", &page.concat()).err();
-            prop_assert!(error.is_none_or(|error| error.starts_with("a.md:")));
+            prop_assert!(error.is_none_or(|error| error.message.starts_with("a.md:")));
         }
     }
 
     #[test]
     fn any_table_is_read_or_refused(piece in piece(), at in 0..THIRD.len()) {
         let table = [&THIRD[..at], piece, &THIRD[at + 1..]].concat();
-        prop_assert!(third(&table).err().is_none_or(|error| error.starts_with("editions/")));
+        prop_assert!(third(&table).err().is_none_or(|error| error.message.starts_with("editions/")));
     }
 }

@@ -2,7 +2,7 @@
 //! generates.
 
 use super::Situation;
-use crate::edition;
+use crate::{Error, Result, edition};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
@@ -31,8 +31,8 @@ impl ReferenceCoverage {
     }
 
     /// Parses such a table. The error says what is wrong with it.
-    pub fn read(table: &str) -> Result<ReferenceCoverage, String> {
-        toml::from_str(table).map_err(|error| error.to_string())
+    pub fn read(table: &str) -> Result<ReferenceCoverage> {
+        toml::from_str(table).map_err(Error::kit_fault)
     }
 
     /// The share of the reference's runs of a test that reached a situation, from 0 to 1. It is 0

@@ -51,5 +51,5 @@ fn what_few_runs_reached_is_not_sure_to_be_reached_again() {
         assert_eq!(reference.lower_bound_share("a", Situation::Conflicts), sure);
     }
     let problem = table("\"split voices\"", 3).unwrap_err();
-    assert!(problem.contains("unknown situation \"split voices\""), "{problem}");
+    assert!(problem.message.contains("unknown situation \"split voices\""), "{problem}");
 }

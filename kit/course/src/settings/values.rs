@@ -150,7 +150,8 @@ pub(super) fn log_filter(value: &OsStr) -> Result<LogFilter, Invalid> {
 
 /// A program loads its edition before it reads its settings, so this only checks the name.
 pub(super) fn loaded_edition(value: &OsStr) -> Result<(), Invalid> {
-    edition().check_asked(trimmed(value).trim_matches(['"', '\''])).map_err(Invalid::Because)
+    let checked = edition().check_asked(trimmed(value).trim_matches(['"', '\'']));
+    checked.map_err(|error| Invalid::Because(error.message))
 }
 
 /// The pattern in MIT's `RUN="-run Basic"`.

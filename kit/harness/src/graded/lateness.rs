@@ -10,7 +10,7 @@
 //! processes used the cores: this process or others.
 
 use crate::run_context::RunContext;
-use course::{LATE_WAKEUP_DELAY, MissedLimit, WakeupDelays};
+use course::{LATE_WAKEUP_DELAY, MissedLimit, Result, WakeupDelays};
 use labos::usage::{self, CpuUsage};
 use labrt::sync::Mutex;
 use labrt::thread;
@@ -68,7 +68,7 @@ impl Reading {
 }
 
 impl LatenessMonitor {
-    pub(super) fn start(has_children: bool) -> Result<LatenessMonitor, String> {
+    pub(super) fn start(has_children: bool) -> Result<LatenessMonitor> {
         let watch = LatenessMonitor { has_children, ..LatenessMonitor::default() };
         let read = move || Reading::now(has_children);
         watch.statistics.lock().end_period(Instant::now(), read());
@@ -85,7 +85,7 @@ impl LatenessMonitor {
         let started = thread::Builder::new().name("lateness").spawn(measure);
         started
             .map(|_| watch)
-            .map_err(|error| format!("cannot measure how late threads wake: {error}"))
+            .map_err(|error| format!("cannot measure how late threads wake: {error}").into())
     }
 
     /// The lateness so far, if it matters and may explain a failure. `check` has failed the world.

@@ -3,8 +3,8 @@
 use super::test::{Row, Test};
 use crate::process::disks_beside;
 use course::{
-    KeptRecords, Mode, Role, Run, RunRecord, RunVerdict, SeedLog, Seeds, Simulated, Supervisor,
-    TestRequest,
+    KeptRecords, Mode, Result, Role, Run, RunRecord, RunVerdict, SeedLog, Seeds, Simulated,
+    Supervisor, TestRequest,
 };
 use labrt::time::{Duration, Instant};
 use std::env;
@@ -16,7 +16,7 @@ use std::process::{self, ExitStatus};
 const GRACE: Duration = Duration::from_secs(10);
 
 /// Runs the test in a child and waits for it, unless the settings cannot be read.
-pub(super) fn run(test: &Test, request: TestRequest, settings: Result<(), String>) -> Run {
+pub(super) fn run(test: &Test, request: TestRequest, settings: Result<()>) -> Run {
     let began = Instant::now();
     let seed = request.seeds.map_or_else(labrt::rand::entropy, Seeds::first);
     let result = ResultFile::new(&test.name);
@@ -32,7 +32,7 @@ pub(super) fn run(test: &Test, request: TestRequest, settings: Result<(), String
         ..Run::default()
     };
     if let Err(problem) = settings {
-        return failed(problem.clone(), problem);
+        return failed(problem.to_string(), problem.message);
     }
     let request = TestRequest {
         role: Role::Child,

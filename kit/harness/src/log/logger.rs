@@ -12,6 +12,7 @@
 
 use crate::run_context::RunContext;
 use ::log::{Level, LevelFilter, Log, Metadata, Record};
+use course::Result;
 use labrt::output;
 use labrt::record::off_the_record;
 use std::fmt::{self, Write};
@@ -34,12 +35,12 @@ struct Logger {
 }
 
 /// Installs the logger. The arguments of all lines up to `level` are evaluated.
-pub(crate) fn install(writer: Option<Box<dyn Log>>, level: LevelFilter) -> Result<(), String> {
+pub(crate) fn install(writer: Option<Box<dyn Log>>, level: LevelFilter) -> Result<()> {
     let level = level.max(LevelFilter::Info);
     let logger = LOGGER.get_or_init(|| Logger { writer, level, is_paused: false.into() });
     ::log::set_max_level(level);
     output::listen(log_printed);
-    ::log::set_logger(logger).map_err(|error| error.to_string())
+    ::log::set_logger(logger).map_err(course::Error::kit_fault)
 }
 
 /// Sets whether the lines of the next runs are written.

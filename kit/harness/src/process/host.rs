@@ -81,7 +81,7 @@ impl Host {
         THIS_HOST.get().cloned()
     }
 
-    fn connect(name: String) -> Result<Host, String> {
+    fn connect(name: String) -> course::Result<Host> {
         let stream = labos::process::socket_to_parent();
         let begun = stream.and_then(|stream| Remote::begin(stream, Vec::new(), ExitOnDisconnect));
         let test = begun.map_err(|error| format!("standard input is not a socket: {error}"))?;

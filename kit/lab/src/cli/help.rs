@@ -31,7 +31,8 @@ pub fn page(name: &str) -> String {
 pub fn overview() -> String {
     let exit = |exit: &Exit| format!("  {:<5}{}\n", exit.code(), exit.meaning());
     let exits: String = Exit::ALL.iter().map(exit).collect();
-    let overview = edition().read_page(OVERVIEW_FILE.as_ref()).unwrap_or_else(|problem| problem);
+    let overview =
+        edition().read_page(OVERVIEW_FILE.as_ref()).unwrap_or_else(|error| error.message);
     let overview = advised(&overview);
     let example = translated("`cargo lab test-2A RUNS=5` or `cargo lab test 2A --runs 5`");
     format!(

@@ -1,12 +1,14 @@
 //! MIT's own targets, as in `make RUN="-run Basic" raft1`.
 
-use course::{Course, MAKE, Outline, edition};
+use course::{Course, Error, MAKE, Outline, Result, edition};
 
 /// Returns the words that select the target's tests, or those among them that fit a pattern.
-pub fn tests_of(target: &str, pattern: Option<String>) -> Result<Vec<String>, String> {
+pub fn tests_of(target: &str, pattern: Option<String>) -> Result<Vec<String>> {
     let parts = edition().outline.targets.get(target).expect("the edition has this target");
     if let Some(lab) = parts.strip_prefix(Outline::LEFT_OUT) {
-        return Err(format!("this course leaves out {lab}; {MAKE} list shows its parts"));
+        return Err(Error::usage(format!(
+            "this course leaves out {lab}; {MAKE} list shows its parts"
+        )));
     }
     let parts: Vec<&str> = parts.split_whitespace().collect();
     match pattern {
@@ -16,7 +18,7 @@ pub fn tests_of(target: &str, pattern: Option<String>) -> Result<Vec<String>, St
 }
 
 /// Selects among these parts as MIT's `RUN="-run 3A|Basic"` does: by pieces of the names in Go.
-fn tests_to_run(course: &Course, parts: &[&str], pattern: &str) -> Result<Vec<String>, String> {
+fn tests_to_run(course: &Course, parts: &[&str], pattern: &str) -> Result<Vec<String>> {
     let pieces = || pattern.split('|').map(|piece| piece.trim_matches(['^', '$']));
     let is_selected = |test: &course::Test| pieces().any(|piece| test.name_in_go().contains(piece));
     let tests = parts.iter().flat_map(|name| course.parts_named(name)).flat_map(|part| &part.tests);
@@ -26,13 +28,15 @@ fn tests_to_run(course: &Course, parts: &[&str], pattern: &str) -> Result<Vec<St
         let advice = "give pieces of names, as in RUN=\"-run Basic|Rejoin\"";
         let problem = format!("RUN does not support patterns such as {pattern}: {advice}");
         if names.is_empty() {
-            return Err(problem);
+            return Err(Error::usage(problem));
         }
         eprintln!("NOTICE: {problem}");
     }
     if names.is_empty() {
         let parts = parts.join(" ");
-        return Err(format!("no test of {parts} matches {pattern}; {MAKE} list shows the tests"));
+        return Err(Error::usage(format!(
+            "no test of {parts} matches {pattern}; {MAKE} list shows the tests"
+        )));
     }
     Ok(names)
 }

@@ -2,7 +2,7 @@
 
 use super::{Command, selection};
 use crate::arguments::Place;
-use course::{Call, settings};
+use course::{Call, Error, Result, settings};
 
 fn place(call: &Call) -> Place {
     Place {
@@ -13,7 +13,7 @@ fn place(call: &Call) -> Place {
     }
 }
 
-pub fn hint(call: &Call) -> Result<Command, String> {
+pub fn hint(call: &Call) -> Result<Command> {
     let level = call.get(settings::LEVEL).unwrap_or(1);
     let mut place = place(call);
     let mut words = call.texts()?;
@@ -36,12 +36,12 @@ pub fn step_of_unit_test(name: &str) -> Option<(Option<String>, usize)> {
     Some((part.map(str::to_uppercase), number))
 }
 
-pub fn solution(call: &Call) -> Result<Place, String> {
+pub fn solution(call: &Call) -> Result<Place> {
     let place = place(call);
     let (words, _) = selection(call)?;
     match &words[..] {
         [] => Ok(place),
         [part] => Ok(Place { part: Some(part.clone()), is_whole_part: true, ..place }),
-        _ => Err("solution takes one part".into()),
+        _ => Err(Error::usage("solution takes one part")),
     }
 }

@@ -3,7 +3,7 @@
 use super::Command;
 use super::arguments::{common, refuse_real_threads};
 use crate::arguments::StressArguments;
-use course::{Call, MAKE, Mode, RunShare, Simulation, settings};
+use course::{Call, Error, MAKE, Mode, Result, RunShare, Simulation, settings};
 use std::num::NonZeroU32;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -11,16 +11,18 @@ use std::time::Duration;
 /// How long a hunt takes if neither its time nor its number of scenarios is given.
 const DEFAULT_HUNT_TIME: Duration = Duration::from_secs(30);
 
-pub fn stress(call: &Call) -> Result<StressArguments, String> {
+pub fn stress(call: &Call) -> Result<StressArguments> {
     let mut tests = common(call)?;
     if tests.seed.is_some() {
-        return Err(format!(
+        return Err(Error::usage(format!(
             "LAB_SEED does not work with {MAKE} stress, where each run has its own seed: unset it"
-        ));
+        )));
     }
     let modes = call.get(settings::MODES).unwrap_or(vec![Mode::Sim]);
     if !modes.contains(&Mode::Sim) && tests.request.simulation != Simulation::default() {
-        return Err("simulation settings, such as PREEMPT, need MODE=sim or MODE=both".into());
+        return Err(Error::usage(
+            "simulation settings, such as PREEMPT, need MODE=sim or MODE=both",
+        ));
     }
     // The results decide which of these runs are performed.
     tests.runs = Some(NonZeroU32::MAX);
@@ -38,7 +40,7 @@ pub fn stress(call: &Call) -> Result<StressArguments, String> {
 }
 
 /// A part or a lab stands for its hunt.
-pub fn hunt(call: &Call) -> Result<StressArguments, String> {
+pub fn hunt(call: &Call) -> Result<StressArguments> {
     refuse_real_threads(call, call.get(settings::MODES).and_then(|mut modes| modes.pop()))?;
     let mut tests = common(call)?;
     let runs = call.get(settings::N);
@@ -47,15 +49,17 @@ pub fn hunt(call: &Call) -> Result<StressArguments, String> {
     let seed = call.get(settings::SEED).or(tests.seed.take()).unwrap_or(0);
     let fits = |seed: &u32| seed.checked_add(runs.map_or(1, u32::from)).is_some();
     let Some(seed) = u32::try_from(seed).ok().filter(fits) else {
-        return Err(format!("SEED (--seed) is {seed}, but SEED + N must be below 2^32"));
+        return Err(Error::usage(format!(
+            "SEED (--seed) is {seed}, but SEED + N must be below 2^32"
+        )));
     };
     if tests.part.is_some() {
-        return Err(String::from("a hunt invents its own tests: leave TEST out"));
+        return Err(Error::usage("a hunt invents its own tests: leave TEST out"));
     }
     if tests.selectors.is_empty() {
-        return Err(course::translated(&format!(
+        return Err(Error::usage(course::translated(&format!(
             "no part given: name a part or a lab, as in {MAKE} hunt-2C"
-        )));
+        ))));
     }
     for word in tests.selectors.iter_mut().filter(|word| !word.starts_with("hunt-")) {
         word.insert_str(0, "hunt-");
@@ -63,13 +67,13 @@ pub fn hunt(call: &Call) -> Result<StressArguments, String> {
     Ok(StressArguments { time, runs, share, ..StressArguments::hunt(tests, seed) })
 }
 
-pub fn merge(call: &Call) -> Result<Command, String> {
+pub fn merge(call: &Call) -> Result<Command> {
     let files = call.words.iter().cloned().flat_map(labos::shell::files_in_argument);
     let files: Vec<PathBuf> = files.map(PathBuf::from).collect();
     if files.is_empty() {
-        return Err(format!(
+        return Err(Error::usage(format!(
             "no files given: name them, as in {MAKE} merge FILES=\"one.json two.json\""
-        ));
+        )));
     }
     Ok(Command::Merge(files, call.get(settings::JSON)))
 }

@@ -5,15 +5,15 @@ mod effects;
 
 use super::{Command, help, parse};
 use course::commands::{self, COMMANDS, Program};
-use course::{Environment, edition, settings};
+use course::{Environment, Result, edition, settings};
 use std::collections::BTreeSet;
 use std::ffi::OsString;
 
-fn read(words: &[OsString], environment: Environment) -> Result<Command, String> {
+fn read(words: &[OsString], environment: Environment) -> Result<Command> {
     parse(words, environment, &edition().course, &[])
 }
 
-fn parsed(line: &str) -> Result<Command, String> {
+fn parsed(line: &str) -> Result<Command> {
     read(&Vec::from_iter(line.split_whitespace().map(OsString::from)), &|_| None)
 }
 
@@ -84,7 +84,7 @@ fn makes_words_and_flags_mean_the_same() {
 
 #[test]
 fn real_threads_in_a_simulation_and_an_unknown_edition_are_refused() {
-    let error = |call| effects::call(call, "", read).expect_err(call);
+    let error = |call| effects::call(call, "", read).expect_err(call).message;
     let refused = "make sim always simulates: leave MODE=os out, or use make test";
     assert_eq!(error("sim-2A MODE=os"), refused);
     assert!(error("test-3A EDITION=1999").contains("the editions are 2023 (the default), 2026"));

@@ -17,7 +17,7 @@ struct Targets<'w> {
 /// If the words are make's, runs their targets until one fails, and ends with its exit code.
 pub fn forward(words: &[OsString]) -> Result<()> {
     let words: Option<Vec<&str>> = words.iter().map(|word| word.to_str()).collect();
-    let Some(call) = Targets::read(&words.unwrap_or_default()).map_err(Error::usage)? else {
+    let Some(call) = Targets::read(&words.unwrap_or_default())? else {
         return Ok(());
     };
     let (last, earlier) = call.targets.split_last().expect("a call has a target");
@@ -36,9 +36,11 @@ fn program_in(package: &str) -> Command {
     cargo
 }
 
-fn clean() -> Result<Command, String> {
+fn clean() -> Result<Command> {
     if !labos::shell::HAS_MAKE {
-        return Err(format!("the runner cannot delete itself: run {CLEAN}, which keeps results"));
+        return Err(Error::usage(format!(
+            "the runner cannot delete itself: run {CLEAN}, which keeps results"
+        )));
     }
     let mut script = Command::new("sh");
     script.arg("kit/lab/clean.sh").current_dir(root());
@@ -47,7 +49,7 @@ fn clean() -> Result<Command, String> {
 
 impl<'w> Targets<'w> {
     /// Returns `None` for a command line of the runner itself.
-    fn read(words: &[&'w str]) -> Result<Option<Targets<'w>>, String> {
+    fn read(words: &[&'w str]) -> Result<Option<Targets<'w>>> {
         let mut settings = Vec::new();
         let mut others: Vec<&str> = Vec::new();
         for word in words {
@@ -60,8 +62,8 @@ impl<'w> Targets<'w> {
         }
         let Some((&target, rest)) = others.split_first() else { return Ok(None) };
         if matches!(program_of(target), Some(Program::Staff | Program::Checks)) {
-            labos::require_unix(target)?;
-            return Err(format!("{target} is a command for staff: make {target}"));
+            labos::require_unix(target).map_err(Error::usage)?;
+            return Err(Error::usage(format!("{target} is a command for staff: make {target}")));
         }
         // The runner itself refuses a target such as `hint-2B`.
         if !is_only_of_make(target) && (settings.is_empty() || target.contains('-')) {
@@ -71,15 +73,15 @@ impl<'w> Targets<'w> {
         match rest.iter().find(|word| !is_only_of_make(word) || !is_only_of_make(target)) {
             None => Ok(Some(Targets { targets: others, settings })),
             Some(&("-h" | "--help")) => Ok(Some(Targets { targets: vec!["help"], settings })),
-            Some(word) if program_of(target) == Some(Program::Handout) => {
-                Err(format!("unexpected {word}: write cargo lab {target} DIR=../my-raft"))
-            }
-            Some(word) if takes_part && word.starts_with(char::is_numeric) => {
-                Err(format!("unexpected {word}: write cargo lab {target}-{word}"))
-            }
-            Some(word) => Err(format!(
-                "unexpected {word}: write settings as in SEED=3, or FILE=\"with blanks\""
+            Some(word) if program_of(target) == Some(Program::Handout) => Err(Error::usage(
+                format!("unexpected {word}: write cargo lab {target} DIR=../my-raft"),
             )),
+            Some(word) if takes_part && word.starts_with(char::is_numeric) => {
+                Err(Error::usage(format!("unexpected {word}: write cargo lab {target}-{word}")))
+            }
+            Some(word) => Err(Error::usage(format!(
+                "unexpected {word}: write settings as in SEED=3, or FILE=\"with blanks\""
+            ))),
         }
     }
 
@@ -87,7 +89,7 @@ impl<'w> Targets<'w> {
         let names: Vec<&str> = self.settings.iter().map(|(name, _)| *name).collect();
         let is_clone = root().join("staff").is_dir();
         let mut command = match program_of(target) {
-            Some(Program::Script) => return clean().map_err(Error::usage),
+            Some(Program::Script) => return clean(),
             Some(Program::Handout) if !is_clone => {
                 return Err(Error::usage(format!("{target} works only in a clone of the kit")));
             }
@@ -146,6 +148,6 @@ fn makes_words_are_told_from_the_runners_own() {
         assert_eq!(read(line), Ok(None), "{line}");
     }
     for line in ["test 2A SEED=3", "test-2A --seed 3", "test-2A seed=3"] {
-        assert!(read(line).is_err_and(|error| error.starts_with("unexpected")), "{line}");
+        assert!(read(line).is_err_and(|error| error.message.starts_with("unexpected")), "{line}");
     }
 }

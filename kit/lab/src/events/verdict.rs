@@ -28,8 +28,8 @@ struct Found<'t> {
 struct Recorded<'t> {
     event: &'t Event,
     text: &'t str,
-    /// The id of the check. Files from before 2027.1 have only the text.
-    cause: Option<&'t str>,
+    /// `None` if the failure is not about an invariant on messages.
+    invariant: Option<CauseId>,
     evidence: &'t [u64],
 }
 
@@ -60,7 +60,7 @@ impl<'t> Verdict<'t> {
 
     fn why_not_repeated(&self, recorded: &Recorded<'_>) -> String {
         let is_earlier = |found: &Found<'_>| recorded.evidence.last() >= Some(&found.event.number);
-        if !recorded.is_on_messages() {
+        if recorded.invariant.is_none() {
             String::from("not checked again: this command checks only the invariants on messages")
         } else if self.gap.is_some() {
             String::from("not checked again: the check needs all events")
@@ -121,34 +121,14 @@ impl fmt::Display for Verdict<'_> {
 impl<'t> Recorded<'t> {
     fn of(event: &'t Event) -> Option<Recorded<'t>> {
         let EventKind::Violated { text, evidence, cause, .. } = &event.what else { return None };
-        let cause = cause.as_deref();
-        Some(Recorded { event, text, cause, evidence })
+        let invariant = crate::stored::invariant_on_messages(cause.as_deref(), text);
+        Some(Recorded { event, text, invariant, evidence })
     }
 
     /// Whether the check has found the same violation at the same event.
     fn is(&self, found: Option<&Found<'_>>) -> bool {
         let Some(Found { event, violation }) = found else { return false };
-        let is_same_rule = self.names(violation.invariant);
-        is_same_rule && self.evidence.last() == Some(&event.number)
-    }
-
-    fn is_on_messages(&self) -> bool {
-        CauseId::ALL.iter().any(|cause| cause.is_rule_on_messages() && self.names(*cause))
-    }
-
-    fn names(&self, invariant: CauseId) -> bool {
-        match self.cause {
-            Some(cause) => cause == invariant.as_str(),
-            None => without_part(self.text).starts_with(without_part(invariant.claim())),
-        }
-    }
-}
-
-/// Removes a leading part such as `2C: `, because each edition has its own name for it.
-fn without_part(text: &str) -> &str {
-    match text.split_once(": ") {
-        Some((part, rest)) if !part.contains(' ') => rest,
-        _ => text,
+        self.invariant == Some(violation.invariant) && self.evidence.last() == Some(&event.number)
     }
 }
 

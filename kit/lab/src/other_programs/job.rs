@@ -30,7 +30,7 @@ pub fn mapreduce(job: JobArguments) -> Result<Exit> {
     if !course::student_crates().contains(&"mr") {
         return Err(Error::usage("this course has no part on MapReduce"));
     }
-    let source = source_of(&job.app, root()).map_err(Error::usage)?;
+    let source = source_of(&job.app, root())?;
     let mut program = build(source.as_deref(), profile_for(&job.inputs))?;
     let jobs = short(&program.artifacts.target().join("mapreduce"));
     let mut numbered = (1_u32..).map(|number| jobs.join(number.to_string()));
@@ -42,7 +42,7 @@ pub fn mapreduce(job: JobArguments) -> Result<Exit> {
 }
 
 /// Returns the student's file with this application, or `None` if the tests supply it.
-fn source_of(app: &str, tree: &Path) -> Result<Option<PathBuf>, String> {
+fn source_of(app: &str, tree: &Path) -> Result<Option<PathBuf>> {
     let mut known = SortedSet::from_iter(GIVEN_APPS.map(String::from));
     for entry in fs::read_dir(tree.join(OWN_APPS)).into_iter().flatten().flatten() {
         match entry.file_name().to_string_lossy().strip_suffix(".rs") {
@@ -55,7 +55,9 @@ fn source_of(app: &str, tree: &Path) -> Result<Option<PathBuf>, String> {
         return Ok(None);
     }
     let known = Vec::from_iter(known).join(", ");
-    Err(format!("APP is {app:?}, but must be one of {known}; your own is {OWN_APPS}/NAME.rs"))
+    Err(Error::usage(format!(
+        "APP is {app:?}, but must be one of {known}; your own is {OWN_APPS}/NAME.rs"
+    )))
 }
 
 fn profile_for(inputs: &[OsString]) -> Profile {
@@ -125,7 +127,7 @@ mod tests {
         assert_eq!(source_of("wc", tree), Ok(Some(folder.join("wc.rs"))));
         assert_eq!(source_of("index", tree), Ok(None));
         let unknown = source_of("notes", tree).expect_err("only Rust counts");
-        assert!(unknown.contains("one of index, my-grep, wc;"), "{unknown}");
+        assert!(unknown.message.contains("one of index, my-grep, wc;"), "{unknown}");
     }
 
     #[test]

@@ -30,7 +30,7 @@ struct Replay<'r> {
 
 pub fn replay(course: &Course, given: &TestArguments, record: &Path) -> Result<Exit> {
     let (arguments, header) = arguments_for(course, given, record)?;
-    let json = open_json(arguments.json.as_deref()).map_err(Error::usage)?;
+    let json = open_json(arguments.json.as_deref())?;
     let session = Session::begin(&arguments, select(course, &arguments.selectors)?)?;
     let replay = Replay { session, record, header };
     let mut results = Results::new(&replay.session.tests, Mode::Os, 1);
@@ -62,7 +62,7 @@ fn arguments_for(
     given: &TestArguments,
     record: &Path,
 ) -> Result<(TestArguments, RecordHeader)> {
-    let header = RecordFile::read(record).map_err(Error::usage)?.header;
+    let header = RecordFile::read(record)?.header;
     let RecordHeader { test, seed, .. } = &header;
     let file = record.display();
     if course.test(test).is_none() {

@@ -1,6 +1,7 @@
 //! The file to which results are written as JSON.
 
 use crate::run::artifacts::cannot_write;
+use course::{Error, Result};
 use labos::files::{check_writable, has_other_names, move_file};
 use serde::Serialize;
 use std::fs::{self, File};
@@ -18,10 +19,10 @@ pub struct JsonFile {
 }
 
 /// Checks that the results can be written, if a file is named. This is called before any test runs.
-pub fn open_json(path: Option<&Path>) -> Result<Option<JsonFile>, String> {
+pub fn open_json(path: Option<&Path>) -> Result<Option<JsonFile>> {
     let Some(path) = path else { return Ok(None) };
     let problem = |error| format!("cannot write the results to {}: {error}", path.display());
-    JsonFile::create(path).map(Some).map_err(problem)
+    JsonFile::create(path).map(Some).map_err(problem).map_err(Error::usage)
 }
 
 impl JsonFile {

@@ -9,7 +9,7 @@ mod statistics;
 pub use per_test::{FailureGroup, ShrunkScenario, TestResults};
 
 use crate::select::SelectedTest;
-use course::{Exit, Mode, Part, RELEASE, Run, RunShare, RunVerdict};
+use course::{Error, Exit, Mode, Part, RELEASE, Result, Run, RunShare, RunVerdict};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::fs;
@@ -122,17 +122,18 @@ impl<'c> Results<'c> {
     }
 
     /// Reads stored results. The error says what is wrong with the file.
-    pub fn read(file: &Path) -> Result<Results<'c>, String> {
-        let text = fs::read(file).map_err(|error| format!("{}: {error}", file.display()))?;
+    pub fn read(file: &Path) -> Result<Results<'c>> {
+        let text =
+            fs::read(file).map_err(|error| Error::usage(format!("{}: {error}", file.display())))?;
         refuse_other_format(file, &text)?;
         let results: Results = serde_json::from_slice(&text).map_err(|error| {
-            format!("{} is not a file of stress results: {error}", file.display())
+            Error::usage(format!("{} is not a file of stress results: {error}", file.display()))
         })?;
         let more_than_all =
             |test: &&TestResults| test.failed.saturating_add(test.busy) > test.done.count();
         match results.tests.iter().find(more_than_all) {
             Some(TestResults { name, .. }) => {
-                Err(format!("{}: {name} has more failures than runs", file.display()))
+                Err(Error::usage(format!("{}: {name} has more failures than runs", file.display())))
             }
             None => Ok(results),
         }
@@ -316,19 +317,19 @@ impl<'c> Results<'c> {
 }
 
 /// Refuses a file in another format, which may lack fields that this format needs.
-fn refuse_other_format(file: &Path, text: &[u8]) -> Result<(), String> {
+fn refuse_other_format(file: &Path, text: &[u8]) -> Result<()> {
     let stored: Value = serde_json::from_slice(text).unwrap_or_default();
     let version = stored["version"].as_u64().unwrap_or(u64::from(FORMAT_VERSION));
     if version == u64::from(FORMAT_VERSION) {
         return Ok(());
     }
     let kit = stored["kit_version"].as_str().map(|kit| format!("kit {kit}"));
-    Err(format!(
+    Err(Error::usage(format!(
         "{} has format {version}, but lab {RELEASE} reads format {FORMAT_VERSION}: use the lab of \
          {}, which wrote it",
         file.display(),
         kit.unwrap_or(String::from("another kit"))
-    ))
+    )))
 }
 
 #[test]

@@ -68,7 +68,10 @@ fn no_scenario_hides_a_part() {
     crate::other_names::translate(&course, words.iter_mut().collect()).expect("all are known");
     assert_eq!(words, ["2C", "2D", "2A", "3D-bug"]);
     for name in ["3C", "4c", "PartB", "A", "hunt-3C"] {
-        assert_eq!(check_name(&course, name), Err(format!("the kit uses the name {name} itself")));
+        assert_eq!(
+            check_name(&course, name),
+            Err(Error::usage(format!("the kit uses the name {name} itself")))
+        );
     }
 }
 

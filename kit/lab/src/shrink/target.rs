@@ -16,7 +16,7 @@ use std::path::Path;
 pub fn complete(course: &Course, given: &TestArguments) -> Result<TestArguments> {
     let folder = match &given.choices {
         Some(file) if RecordFile::is_record(file) => {
-            let header = RecordFile::read(file).map_err(Error::usage)?.header;
+            let header = RecordFile::read(file)?.header;
             let folder = kept_runs::with_seed(&header.test, header.seed);
             Some(
                 folder

@@ -16,7 +16,7 @@ const OWN_CODE: &str = "own-code";
 
 /// Returns a report.
 pub fn take_crate(course: &Course, name: &str) -> Result<String> {
-    let solutions = super::read().map_err(Error::usage)?;
+    let solutions = super::read()?;
     let missing =
         format!("this workspace lacks the whole answer: run {MAKE} upgrade DIR=... in a clone");
     let solved = solutions
@@ -34,7 +34,7 @@ pub fn take_crate(course: &Course, name: &str) -> Result<String> {
     let _ = format.stdout(Stdio::null()).stderr(Stdio::null()).status();
     let folder = kept_runs::folder()?;
     for part in &solved.parts {
-        let part = part_named(course, part).map_err(Error::usage)?;
+        let part = part_named(course, part)?;
         Progress::forget_part(&folder, part, played_for(course, part));
     }
     let parts = solved.parts.join(", ");

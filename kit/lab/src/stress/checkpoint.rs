@@ -5,7 +5,9 @@ use crate::own_code::code_version;
 use crate::report::json_file::JsonFile;
 use crate::run::artifacts::cannot_write;
 use crate::run::results::{Results, RunSetup};
-use course::{MEMORY_MIB, Mode, Result, RunShare, TIME_LIMIT_SECONDS, TestRequest, root, version};
+use course::{
+    Error, MEMORY_MIB, Mode, Result, RunShare, TIME_LIMIT_SECONDS, TestRequest, root, version,
+};
 use std::ffi::OsString;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -54,27 +56,28 @@ impl Checkpoint {
 
     /// Adds the stored results to new ones. The error says how they differ: in the tests, the
     /// settings or the code.
-    pub fn resume(&self, new: &mut Results) -> Result<(), String> {
+    pub fn resume(&self, new: &mut Results) -> Result<()> {
         let kept = Results::read(&self.file);
-        let kept = kept.map_err(|problem| format!("there are no earlier runs ({problem})"))?;
+        let kept =
+            kept.map_err(|why| Error::usage(format!("there are no earlier runs ({why})")))?;
         let tests_of = |results: &Results| -> Vec<(String, Mode)> {
             results.tests.iter().map(|test| (test.name.clone(), test.mode)).collect()
         };
         if kept.setup.code != new.setup.code {
-            return Err(String::from("the code has changed since the earlier runs"));
+            return Err(Error::usage("the code has changed since the earlier runs"));
         }
         if kept.setup.settings != new.setup.settings {
             let settings = kept.setup.settings.join(" ");
-            return Err(format!("the earlier runs had other settings: {settings:?}"));
+            return Err(Error::usage(format!("the earlier runs had other settings: {settings:?}")));
         }
         if kept.share != RunShare::WHOLE && kept.setup.runs != new.setup.runs {
-            return Err(String::from("the earlier runs of this share had a different N"));
+            return Err(Error::usage("the earlier runs of this share had a different N"));
         }
         if tests_of(&kept) != tests_of(new) || kept.share != new.share {
             let asked = kept.setup.asked.join(" ");
-            return Err(format!(
+            return Err(Error::usage(format!(
                 "the earlier runs tested {asked}, or had a different MODE or SHARD"
-            ));
+            )));
         }
         new.resume_from(kept);
         Ok(())

@@ -8,7 +8,7 @@ use crate::progress::Progress;
 use crate::select::{part_named, parts_of};
 use crate::solution::{self, take_crate};
 use crate::tasks::{Task, open};
-use course::{Course, Error, Part, Result, root, student_crates};
+use course::{Course, Part, Result, root, student_crates};
 
 /// What the learner has typed below the list.
 pub enum Choice<'c> {
@@ -77,7 +77,7 @@ pub fn choose<'c>(course: &'c Course, word: &str) -> Result<Choice<'c>> {
     if solution::is_available() && student_crates().contains(&word) {
         return take_crate(course, word).map(Choice::Taken);
     }
-    Ok(Choice::Part(part_named(course, &word.to_uppercase()).map_err(Error::usage)?))
+    Ok(Choice::Part(part_named(course, &word.to_uppercase())?))
 }
 
 /// Makes this the part at which all commands resume. Returns false if it is done, because they

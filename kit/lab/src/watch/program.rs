@@ -1,7 +1,7 @@
 //! The program that the watch starts for each save and key, which is the runner itself.
 
 use crate::language::say;
-use course::{Call, MAKE, Make, root};
+use course::{Call, Error, MAKE, Make, Result, root};
 use sources::Originals;
 use std::path::PathBuf;
 use std::process::Command;
@@ -39,7 +39,7 @@ impl Program {
     }
 
     /// Returns an error if the program is gone, or no longer fits the tree.
-    pub fn command(&self) -> Result<Command, String> {
+    pub fn command(&self) -> Result<Command> {
         let what = if !self.file.exists() {
             say!("the build was deleted", "构建结果被删除了")
         } else if Originals::read(root()).hashes != self.kit {
@@ -53,9 +53,9 @@ impl Program {
             }
             return Ok(command);
         };
-        Err(say!(
+        Err(Error::usage(say!(
             "{what} while the watch was running: start {MAKE} watch again",
             "watch 运行期间，{what}：请重新运行 {MAKE} watch"
-        ))
+        )))
     }
 }

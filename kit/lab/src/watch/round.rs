@@ -13,12 +13,12 @@ use crate::select::{part_named, played_for};
 use crate::session::selected;
 use crate::tasks::open;
 use crate::test::test;
-use course::{CauseId, Course, Error, Exit, Mode, Part, Result, Seeds, Simulation, root};
+use course::{CauseId, Course, Exit, Mode, Part, Result, Seeds, Simulation, root};
 
 pub fn round(course: &Course, common: &TestArguments) -> Result<Exit> {
     let named = common.part.as_deref();
     let part = match named {
-        Some(word) => part_named(course, word).map_err(Error::usage)?,
+        Some(word) => part_named(course, word)?,
         None => current_part(course),
     };
     let mut position = Position::find(course, part)?;

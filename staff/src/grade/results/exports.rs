@@ -2,7 +2,7 @@
 //! command can then tell that a gradebook is outdated.
 
 use crate::grade::results::sheet::Grade;
-use crate::grade::spreadsheet::number;
+use crate::grade::stored;
 use course::{DEFAULT_EDITION, Part, Result, format_points};
 use handout::files::replace_file;
 use labos::shell::quoted;
@@ -34,7 +34,7 @@ pub(crate) struct Export {
     pub points: Points,
     /// The column that has these points, unless it cannot be recognized, or has received another
     /// part since.
-    #[serde(default = "unrecorded")]
+    #[serde(default = "stored::unrecorded_column")]
     pub column: Option<ColumnName>,
     /// The cells that a correction has changed, and that no roster has shown yet.
     #[serde(default, skip_serializing_if = "Points::is_empty")]
@@ -53,22 +53,13 @@ pub(crate) struct ColumnName {
     pub participants: Vec<String>,
 }
 
-/// Release 2026.9 recorded only the setting `COLUMN`.
-fn unrecorded() -> Option<ColumnName> {
-    Some(ColumnName::default())
-}
-
 impl Exports {
     /// Without a readable record, a command can only compare the points before and after itself.
     pub(crate) fn load(out: &Path) -> Exports {
         let bytes = fs::read(out.join(FILE)).unwrap_or_default();
         let exports: Option<Exports> = serde_json::from_slice(&bytes).ok();
         let mut exports = exports.filter(|it| it.version == FORMAT_VERSION).unwrap_or_default();
-        for export in exports.parts.values_mut().filter(|it| it.column == unrecorded()) {
-            let setting = export.settings.iter().find(|(name, _)| name == "COLUMN");
-            let heading = setting.map(|(_, heading)| heading.clone());
-            export.column = heading.map(|heading| ColumnName { heading, participants: Vec::new() });
-        }
+        exports.parts.values_mut().for_each(stored::complete_export);
         exports
     }
 
@@ -76,10 +67,7 @@ impl Exports {
     pub(crate) fn written(&self, parts: &[&Part], row: &str) -> BTreeSet<String> {
         let exports = Vec::from_iter(parts.iter().filter_map(|part| self.parts.get(&part.name)));
         let written = exports.iter().filter_map(|export| export.written.get(row)).flatten();
-        // A record of 2027.1 or earlier has only the points of its last gradebook.
-        let last = exports.iter().map(|export| number(export.points.get(row)?));
-        let last = last.sum::<Option<f64>>().filter(|_| !exports.is_empty());
-        written.cloned().chain(last.map(format_points)).collect()
+        written.cloned().chain(stored::last_written(&exports, row)).collect()
     }
 
     pub(crate) fn save(mut self, out: &Path) -> Result<()> {

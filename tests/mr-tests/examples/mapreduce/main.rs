@@ -11,6 +11,7 @@ mod progress;
 mod sequential;
 mod workers;
 
+use course::Exit;
 use disk::Disk;
 use inputs::Input;
 use labrpc::{Server, tcp};
@@ -28,10 +29,6 @@ use std::{env, panic, thread};
 
 const REDUCES: usize = 10;
 
-/// The exit codes of the runner.
-const FAILED: u8 = 1;
-const BAD_INPUT: u8 = 64;
-
 /// What the coordinator and the workers must agree on.
 struct Settings {
     app: Box<dyn App>,
@@ -44,7 +41,7 @@ fn main() -> ExitCode {
     let arguments: Vec<OsString> = env::args_os().skip(1).collect();
     let [role, app, pause_ms, folder, rest @ ..] = &arguments[..] else {
         eprintln!("error: start this program with `{} mapreduce`", course::MAKE);
-        return BAD_INPUT.into();
+        return Exit::Usage.code().into();
     };
     app::name_line_in_panics(&app.to_string_lossy());
     let settings = Settings {
@@ -55,18 +52,18 @@ fn main() -> ExitCode {
     if let ("worker", [address]) = (&*role.to_string_lossy(), rest) {
         return workers::work(settings, &address.to_string_lossy());
     }
-    let (problem, code) = match inputs::copy(rest, Path::new(folder)) {
-        Err(problem) => (problem, BAD_INPUT),
+    let (problem, exit) = match inputs::copy(rest, Path::new(folder)) {
+        Err(problem) => (problem, Exit::Usage),
         Ok(inputs) => {
             let for_workers = [app, pause_ms, folder];
             match run(&settings, inputs, (role == "coordinator").then_some(&for_workers)) {
                 Ok(()) => return ExitCode::SUCCESS,
-                Err(problem) => (problem, FAILED),
+                Err(problem) => (problem, Exit::Failed),
             }
         }
     };
     eprintln!("error: {problem}");
-    code.into()
+    exit.code().into()
 }
 
 /// Runs the job sequentially, and then on workers if there are arguments for them.
@@ -134,6 +131,6 @@ fn exit_at_first_panic() {
     panic::set_hook(Box::new(move |panic| {
         print(panic);
         eprintln!("error: the coordinator has panicked");
-        process::exit(FAILED.into());
+        process::exit(Exit::Failed.code().into());
     }));
 }

@@ -1,7 +1,7 @@
 //! Combines a grade with the one that an earlier command saved for the same student.
 
 use super::{Grade, NO_UPLOAD, PartGrade, Replaced};
-use crate::grade::uploads::origin::Origin;
+use crate::grade::stored;
 use course::{Course, Part};
 
 impl Grade {
@@ -83,8 +83,7 @@ impl PartGrade {
         self.earlier_score = old.score.filter(|_| !is_same).or(old.earlier_score);
         self.replaced.clone_from(&old.replaced);
         let Some(upload) = &mut self.upload else { return };
-        // An earlier release named the row after an upload.
-        let before = old.upload.clone().unwrap_or_else(|| Origin::named(vec![row.to_owned()]));
+        let before = stored::upload_of(old, row);
         // In Moodle, a new upload has the old name, and only a fresh worksheet shows its lateness.
         let may_be_new = upload.late.is_some() && self.key != old.key && old.replaced.is_none();
         if is_same && upload.names == before.names && upload.time == before.time {

@@ -2,6 +2,7 @@
 //! needs none of them.
 
 use super::is_archive;
+use crate::grade::stored::RENAMED_FOLDERS;
 use course::{root, student_crates};
 use std::collections::BTreeSet;
 use std::fs;
@@ -11,13 +12,9 @@ use std::sync::LazyLock;
 /// A student may have one of these names, so only the kit's folders inside them count.
 const PARENTS: [&str; 5] = ["docs", "kit", "labgob", "labrpc", "tests"];
 
-/// The folders that uploads from the handouts up to 2027.1 have under other names.
-const RENAMED: [&str; 5] =
-    ["kit/cluster", "kit/raftlab", "kit/restrictions", "kit/rules", "kit/step-rules"];
-
 /// Folders such as `kit/labrt` and `labrpc/src`.
 static FOLDERS: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
-    PARENTS.into_iter().flat_map(folders_in).chain(RENAMED.map(String::from)).collect()
+    PARENTS.into_iter().flat_map(folders_in).chain(RENAMED_FOLDERS.map(String::from)).collect()
 });
 
 fn folders_in(parent: &str) -> Vec<String> {
