@@ -8,10 +8,10 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 /// The number of seeds with which each test of a part must pass. It is the default of `make sim`.
-pub const SEEDS: u64 = 100;
+pub(crate) const SEEDS: u64 = 100;
 
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct TestArguments {
+pub(crate) struct TestArguments {
     /// Parts, labs and names of tests to run.
     pub selectors: Vec<String>,
     /// All selected tests must belong to this part or lab.
@@ -51,7 +51,7 @@ pub struct TestArguments {
 
 /// The place of a stage in its finish.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub struct Outlook {
+pub(crate) struct Outlook {
     /// The number of the stage, from 1.
     pub stage: usize,
     pub stages: usize,
@@ -64,7 +64,7 @@ pub struct Outlook {
 
 impl TestArguments {
     /// How often each test runs. In simulation, this is the number of seeds.
-    pub fn runs(&self) -> u32 {
+    pub(crate) fn runs(&self) -> u32 {
         match self.request.mode {
             Mode::Os | Mode::Process => self.runs.map_or(1, NonZeroU32::get),
             Mode::Sim => self.request.seeds.and_then(Seeds::count).unwrap_or(1),
@@ -73,7 +73,7 @@ impl TestArguments {
 }
 
 #[derive(Debug, Clone, PartialEq)]
-pub struct StressArguments {
+pub(crate) struct StressArguments {
     pub tests: TestArguments,
     /// The modes, which take turns.
     pub modes: Vec<Mode>,
@@ -89,7 +89,7 @@ pub struct StressArguments {
 
 impl StressArguments {
     /// A hunt without an end, from this seed.
-    pub fn hunt(mut tests: TestArguments, seed: u32) -> StressArguments {
+    pub(crate) fn hunt(mut tests: TestArguments, seed: u32) -> StressArguments {
         tests.runs = Some(NonZeroU32::MAX);
         tests.request.seeds = u32::MAX.to_string().parse().ok();
         tests.request.mode = Mode::Sim;
@@ -107,7 +107,7 @@ impl StressArguments {
 
 /// The run that a command shows. By default, this is the run that failed last.
 #[derive(Debug, Default, PartialEq)]
-pub struct ShownRun {
+pub(crate) struct ShownRun {
     /// A file, a folder, or the name of a test.
     pub name: Option<PathBuf>,
     pub seed: Option<u64>,
@@ -118,7 +118,7 @@ pub struct ShownRun {
 
 /// The settings that the watch passes on to the commands that it starts.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub struct WatchSettings {
+pub(crate) struct WatchSettings {
     pub jobs: Option<NonZeroU32>,
     pub optimized: Option<bool>,
     pub skips_look: bool,
@@ -126,7 +126,7 @@ pub struct WatchSettings {
 
 /// The log to print, and the part of it to show.
 #[derive(Debug, Default, PartialEq)]
-pub struct LogArguments {
+pub(crate) struct LogArguments {
     pub run: ShownRun,
     /// The servers to show, as the user names them: `0`, `S0`, `100.1`, `100`. `None` means all.
     pub servers: Option<Vec<String>>,
@@ -143,7 +143,7 @@ pub struct LogArguments {
 
 /// The arguments of `lab explain`.
 #[derive(Debug, Default, PartialEq)]
-pub struct ExplainArguments {
+pub(crate) struct ExplainArguments {
     pub folder: PathBuf,
     /// The run's test. By default, the name of the folder above the run's.
     pub test: Option<String>,
@@ -153,7 +153,7 @@ pub struct ExplainArguments {
 
 /// The learner's position supplies what is not given here.
 #[derive(Debug, PartialEq)]
-pub struct Place {
+pub(crate) struct Place {
     pub part: Option<String>,
     pub step: Option<usize>,
     /// The unit test of the step that the learner has named.
@@ -163,14 +163,14 @@ pub struct Place {
 }
 
 impl Place {
-    pub fn part_in<'c>(&self, course: &'c Course) -> Result<Option<&'c Part>> {
+    pub(crate) fn part_in<'c>(&self, course: &'c Course) -> Result<Option<&'c Part>> {
         self.part.as_ref().map(|word| part_named(course, word)).transpose()
     }
 }
 
 /// A job of MapReduce on real files.
 #[derive(Debug, PartialEq)]
-pub struct JobArguments {
+pub(crate) struct JobArguments {
     /// Empty for the example in the guide.
     pub inputs: Vec<OsString>,
     pub folder: Option<PathBuf>,

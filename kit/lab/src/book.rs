@@ -14,7 +14,7 @@ const MDBOOK_VERSION: &str = "0.5.4";
 const CHINESE_SEARCH_LIMIT: &str = "只能搜索英文页面。要查找中文，请在打印页使用浏览器的查找功能。";
 
 /// Builds the book. A warning from mdbook counts as a failure.
-pub fn book() -> Result<String> {
+pub(crate) fn book() -> Result<String> {
     let target = edition().results_in("target".as_ref());
     let sources = root().join(&target).join("course/book");
     let _ = fs::remove_dir_all(&sources);

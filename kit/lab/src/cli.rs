@@ -7,9 +7,9 @@ mod inherited;
 mod mits_targets;
 mod place;
 mod stress;
-pub mod without_make;
+pub(crate) mod without_make;
 
-pub use help::{overview, page};
+pub(crate) use help::{overview, page};
 
 use crate::arguments::{
     ExplainArguments, JobArguments, LogArguments, Place, ShownRun, StressArguments, TestArguments,
@@ -23,7 +23,7 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 
 #[derive(Debug, PartialEq)]
-pub enum Command {
+pub(crate) enum Command {
     Test(TestArguments),
     Finish(TestArguments),
     Replay(TestArguments),
@@ -65,7 +65,7 @@ pub enum Command {
 
 impl Command {
     /// The words that select the tests to run.
-    pub fn selectors(&self) -> &[String] {
+    pub(crate) fn selectors(&self) -> &[String] {
         match self {
             Command::Test(tests) | Command::Replay(tests) | Command::Shrink(tests) => {
                 &tests.selectors
@@ -76,7 +76,7 @@ impl Command {
     }
 
     /// The test or file that is to be shown.
-    pub fn shown_name(&self) -> Option<String> {
+    pub(crate) fn shown_name(&self) -> Option<String> {
         let (Command::Picture(run, _) | Command::Log(LogArguments { run, .. })) = self else {
             return None;
         };
@@ -84,7 +84,7 @@ impl Command {
     }
 
     /// All words that name a part, a lab or a test.
-    pub fn names_mut(&mut self) -> Vec<&mut String> {
+    pub(crate) fn names_mut(&mut self) -> Vec<&mut String> {
         match self {
             Command::Test(tests)
             | Command::Finish(tests)
@@ -107,7 +107,7 @@ impl Command {
 
 /// Reads the words after `lab`, and the settings in the environment. The error says what is wrong
 /// with the command line.
-pub fn parse(
+pub(crate) fn parse(
     words: &[OsString],
     environment: Environment,
     course: &Course,

@@ -11,14 +11,14 @@ use std::ffi::OsString;
 const SERVICES: [&str; 2] = ["kvraft", "kvraft1"];
 
 /// Returns the part that builds the service, if this edition has a cluster.
-pub fn service_part(course: &Course) -> Option<&Part> {
+pub(crate) fn service_part(course: &Course) -> Option<&Part> {
     let part = parts_of(course).find(|part| SERVICES.contains(&part.student_crate()));
     part.filter(|_| edition().outline.has_package("raftlab"))
 }
 
 /// Builds the programs of a cluster, and replaces this process with the one that starts the others.
 /// A later invocation deletes their links.
-pub fn cluster(course: &Course, arguments: &[OsString]) -> Result<Exit> {
+pub(crate) fn cluster(course: &Course, arguments: &[OsString]) -> Result<Exit> {
     labos::require_unix("a real cluster").map_err(Error::usage)?;
     let no_cluster = || format!("the edition {} has no cluster on real machines", edition().name());
     let service = service_part(course).ok_or_else(no_cluster).map_err(Error::usage)?;

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 /// Prints the warnings to standard error, to keep them out of the results.
-pub fn warn(workspace: &Path) {
+pub(crate) fn warn(workspace: &Path) {
     warnings(workspace).iter().for_each(|warning| eprintln!("{warning}"));
 }
 

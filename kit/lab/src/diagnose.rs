@@ -23,7 +23,7 @@ use course::{RaceSearch, Run, Seeds, Views, edition};
 use std::thread;
 
 /// One failure that is reported in full.
-pub struct Inquiry<'i> {
+pub(crate) struct Inquiry<'i> {
     pub session: &'i Session<'i>,
     pub built: &'i BuildOutput,
     pub selected: &'i SelectedTest<'i>,
@@ -31,7 +31,7 @@ pub struct Inquiry<'i> {
 
 /// Prints the diagnoses of an invocation that has failed. The first failure is the one to fix, so
 /// it comes last, and gets the screen. Its verdict is printed before the kit looks for its cause.
-pub fn print_failures(
+pub(crate) fn print_failures(
     session: &Session,
     built: &BuildOutput,
     results: &mut Results,
@@ -65,7 +65,7 @@ pub fn print_failures(
 impl Inquiry<'_> {
     /// Examines a run that has just failed. From now on, commands show the run that the report
     /// describes by default. If that is a simulated run which fails alike, it is returned.
-    pub fn report(&self, run: &mut Run, also: &[&str]) -> (Report, Option<Run>) {
+    pub(crate) fn report(&self, run: &mut Run, also: &[&str]) -> (Report, Option<Run>) {
         let Inquiry { session, built, selected } = *self;
         let runner = session.runner(built);
         // The first failure may have stopped the similar run that was getting a log.
@@ -113,7 +113,7 @@ impl Inquiry<'_> {
 
     /// Adds its race to a run. Returns the earliest step whose test fails too and, for a run on
     /// real threads, a simulated run that fails like it.
-    pub fn examine(&self, run: &mut Run) -> (Option<FailedStep>, Option<Run>) {
+    pub(crate) fn examine(&self, run: &mut Run) -> (Option<FailedStep>, Option<Run>) {
         let is_bug = run.verdict.is_failure() && run.open_task().is_none();
         if !is_bug || !self.may_run() {
             return (None, None);
@@ -130,7 +130,7 @@ impl Inquiry<'_> {
     }
 
     /// The part of [`Inquiry::examine`] that needs no compiler.
-    pub fn simulate(&self, run: &mut Run) -> Option<Run> {
+    pub(crate) fn simulate(&self, run: &mut Run) -> Option<Run> {
         let Inquiry { session, built, selected } = *self;
         if !self.may_examine(run) {
             return None;
@@ -165,7 +165,7 @@ impl Inquiry<'_> {
 
     /// Returns the earliest step of the test's crate whose unit test fails. If there is none, it
     /// tries the crates below.
-    pub fn failed_step(&self) -> Option<FailedStep> {
+    pub(crate) fn failed_step(&self) -> Option<FailedStep> {
         // The watch and a finish run the step tests before the graded ones.
         if self.session.arguments.is_stage || is_grading() || is_appeal() || was_interrupted() {
             return None;

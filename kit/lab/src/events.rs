@@ -15,7 +15,7 @@ use trace::file::{self, Trace};
 use verdict::Verdict;
 
 /// Reads the file and prints a summary. The exit code says whether the run has failed.
-pub fn events(path: &Path) -> Result<Exit> {
+pub(crate) fn events(path: &Path) -> Result<Exit> {
     let trace = read(path)?;
     let verdict = Verdict::of(&trace);
     let mut text = format!("{}{verdict}", summary(&trace));

@@ -8,7 +8,7 @@ use course::{Course, Error, Result};
 use serde_json::json;
 use std::path::Path;
 
-pub fn json(course: &Course, arguments: &ExplainArguments) -> Result<String> {
+pub(crate) fn json(course: &Course, arguments: &ExplainArguments) -> Result<String> {
     let ExplainArguments { folder, test, sources } = arguments;
     check_known(course, test.as_slice())?;
     let missing = || format!("{} is not the folder of a kept run", folder.display());

@@ -9,10 +9,10 @@ use trace::file::{self, Trace};
 mod full_file;
 mod skim;
 
-pub use skim::is_long;
+pub(crate) use skim::is_long;
 
 /// A failed run, with the files that explain it.
-pub struct KeptRun {
+pub(crate) struct KeptRun {
     pub run: Run,
     pub trace: Option<Trace>,
     /// Whether the trace lacks events that its file has.
@@ -21,7 +21,7 @@ pub struct KeptRun {
 }
 
 impl KeptRun {
-    pub fn of(mut run: Run) -> KeptRun {
+    pub(crate) fn of(mut run: Run) -> KeptRun {
         // This verdict hides the cause that the test's process has reported.
         if run.verdict == RunVerdict::Timeout
             && let Some(cause) = run.files.as_deref().and_then(run_in).and_then(|it| it.cause)
@@ -39,12 +39,12 @@ impl KeptRun {
     }
 
     /// Returns the run in this folder, if the test's process reported one.
-    pub fn in_folder(folder: &Path) -> Option<KeptRun> {
+    pub(crate) fn in_folder(folder: &Path) -> Option<KeptRun> {
         Some(KeptRun::of(Run { files: Some(folder.to_owned()), ..run_in(folder)? }))
     }
 
     /// Gives a skimmed trace the servers' last states. It is then unfit as evidence.
-    pub fn with_last_states(mut self) -> KeptRun {
+    pub(crate) fn with_last_states(mut self) -> KeptRun {
         if self.is_skimmed
             && let Some((trace, folder)) = self.trace.as_mut().zip(self.run.files.as_ref())
         {
@@ -53,7 +53,7 @@ impl KeptRun {
         self
     }
 
-    pub fn evidence(&self) -> Evidence<'_> {
+    pub(crate) fn evidence(&self) -> Evidence<'_> {
         Evidence {
             run: &self.run,
             trace: self.trace.as_ref(),
@@ -74,12 +74,12 @@ fn read_events(path: &Path) -> Option<Trace> {
     read.ok()
 }
 
-pub fn run_in(folder: &Path) -> Option<Run> {
+pub(crate) fn run_in(folder: &Path) -> Option<Run> {
     SeedLog::read(&folder.join(OUTCOME_FILE)).ok()?.ended.pop()
 }
 
 /// Returns what was seen, and where.
-pub fn seen(finding: &Finding, language: Language) -> String {
+pub(crate) fn seen(finding: &Finding, language: Language) -> String {
     let text = finding.seen.text(language);
     // A note names its place in its own words.
     match finding.place.as_ref().filter(|_| finding.kind != Kind::Note) {

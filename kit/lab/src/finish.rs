@@ -2,7 +2,7 @@
 
 mod estimate;
 mod play;
-pub mod stages;
+pub(crate) mod stages;
 
 use crate::arguments::TestArguments;
 use crate::next::Level;
@@ -22,7 +22,11 @@ use play::{Play, Stop};
 use stages::Stage;
 use std::env;
 
-pub fn finish(course: &Course, arguments: &TestArguments, invalid: &[InvalidFile]) -> Result<Exit> {
+pub(crate) fn finish(
+    course: &Course,
+    arguments: &TestArguments,
+    invalid: &[InvalidFile],
+) -> Result<Exit> {
     for part in parts(course, &arguments.selectors)? {
         let exit = finish_part(course, part, arguments, invalid)?;
         if exit != Exit::Passed {

@@ -11,12 +11,12 @@ use sources::{Finding, MAX_SOURCE_BYTES, MAX_SOURCE_FILES, Originals, Problem};
 /// How many lines follow the heading in a summary, which has to fit on a small screen.
 const SUMMARY_LINES: usize = 3;
 
-pub fn findings() -> Vec<Finding> {
+pub(crate) fn findings() -> Vec<Finding> {
     if Originals::read(root()).is_of_class() { sources::check(root()) } else { Vec::new() }
 }
 
 /// Returns the errors and the verdict, if grading would refuse a crate that these parts use.
-pub fn refusal<'p>(
+pub(crate) fn refusal<'p>(
     findings: &[Finding],
     parts: impl Iterator<Item = &'p Part>,
     colors: Colors,
@@ -39,7 +39,7 @@ pub fn refusal<'p>(
 }
 
 /// Lists all warnings after an empty line. The text is empty if there are none.
-pub fn all_warnings() -> String {
+pub(crate) fn all_warnings() -> String {
     let findings = findings();
     if findings.is_empty() {
         return String::new();
@@ -49,7 +49,7 @@ pub fn all_warnings() -> String {
 }
 
 /// Lists the first warnings, and counts the others. The text is empty if there are none.
-pub fn first_warnings(findings: &[Finding]) -> String {
+pub(crate) fn first_warnings(findings: &[Finding]) -> String {
     let mut lines: Vec<String> = findings.iter().map(line).collect();
     if lines.len() > SUMMARY_LINES {
         let more = lines.split_off(SUMMARY_LINES - 1).len();
@@ -113,7 +113,7 @@ fn describe(problem: &Problem) -> (&'static str, String) {
 
 /// A warning in the results for other programs.
 #[derive(Debug, Serialize)]
-pub struct WarningJson {
+pub(crate) struct WarningJson {
     id: &'static str,
     file: String,
     line: Option<usize>,

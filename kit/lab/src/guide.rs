@@ -7,7 +7,7 @@ use course::{Hint, Part, Point, StepRow, edition};
 use explain::Language;
 
 #[derive(Debug)]
-pub struct Page {
+pub(crate) struct Page {
     /// The path relative to the workspace: `docs/2a-leader-election.md`.
     pub path: String,
     /// The name of the page's part.
@@ -17,18 +17,18 @@ pub struct Page {
 
 /// A row of a table.
 #[derive(Debug)]
-pub struct Row {
+pub(crate) struct Row {
     pub cells: Vec<String>,
 }
 
 impl Page {
     /// Returns the English page of a part.
-    pub fn of(part: &Part) -> Option<Page> {
+    pub(crate) fn of(part: &Part) -> Option<Page> {
         Page::in_folder("docs", part)
     }
 
     /// Returns the page of a part in a language, or in English if it is not translated.
-    pub fn translated(part: &Part, language: Language) -> Option<Page> {
+    pub(crate) fn translated(part: &Part, language: Language) -> Option<Page> {
         let chinese = (language == Language::Chinese).then(|| Page::in_folder("docs/zh", part));
         chinese.flatten().or_else(|| Page::of(part))
     }
@@ -42,7 +42,7 @@ impl Page {
     }
 
     /// Returns the paragraph above the numbered points of a section.
-    pub fn introduction(&self, section: &str) -> Option<String> {
+    pub(crate) fn introduction(&self, section: &str) -> Option<String> {
         let mut lines = course::section(&self.text, section);
         lines.truncate(lines.iter().position(|line| line.starts_with("1. "))?);
         Some(strip_markdown(&lines.join(" "))).filter(|text| !text.is_empty())
@@ -67,18 +67,22 @@ impl Page {
     }
 
     /// Returns the row that explains a test.
-    pub fn row_of_test(&self, part: &Part, test: &str) -> Option<Row> {
+    pub(crate) fn row_of_test(&self, part: &Part, test: &str) -> Option<Row> {
         let rows = self.rows(if part.is_beyond() { "tests-beyond" } else { "tests" });
         rows.into_iter().find(|row| row.cells[0].contains(&format!("`{test}`")))
     }
 
-    pub fn hints(&self) -> Vec<Hint> {
+    pub(crate) fn hints(&self) -> Vec<Hint> {
         Hint::all_on(&self.text)
     }
 
     /// Returns the hints that name a test of a step, and then the step's others. If no hint names
     /// the test, all are in the first list.
-    pub fn hints_of_step(&self, step: &StepRow, test: Option<&str>) -> (Vec<Hint>, Vec<Hint>) {
+    pub(crate) fn hints_of_step(
+        &self,
+        step: &StepRow,
+        test: Option<&str>,
+    ) -> (Vec<Hint>, Vec<Hint>) {
         let is_about_test = |hint: &Hint| test.is_some_and(|test| hint.is_about(test));
         let mut hints = self.hints();
         hints.sort_by_key(|hint| hint.step != Some(step.number));
@@ -89,7 +93,7 @@ impl Page {
     }
 
     /// Returns the sections on the rule that a test of a step checks, or else those of the step.
-    pub fn sections_for(&self, step: &StepRow, test: Option<&str>) -> Vec<String> {
+    pub(crate) fn sections_for(&self, step: &StepRow, test: Option<&str>) -> Vec<String> {
         let (mut hints, _) = self.hints_of_step(step, test);
         hints.retain(|hint| test.is_some_and(|test| hint.is_about(test)));
         let sections = self.sections_of_hints(&hints);
@@ -97,7 +101,7 @@ impl Page {
     }
 
     /// Returns the sections that hints link to. If they have no links, those of their steps count.
-    pub fn sections_of_hints(&self, hints: &[Hint]) -> Vec<String> {
+    pub(crate) fn sections_of_hints(&self, hints: &[Hint]) -> Vec<String> {
         let own = self.sections_in(&String::from_iter(hints.iter().map(|it| it.text.as_str())));
         if !own.is_empty() {
             return own;
@@ -107,7 +111,7 @@ impl Page {
     }
 
     /// Returns the sections that a step links to, such as `docs/raft.md#snapshots`.
-    pub fn sections_of_step(&self, step: &StepRow) -> Vec<String> {
+    pub(crate) fn sections_of_step(&self, step: &StepRow) -> Vec<String> {
         self.sections_in(&self.step(step.number).unwrap_or_default().text)
     }
 
@@ -136,7 +140,7 @@ impl Page {
 }
 
 /// Returns the words of a step, with its number. If the page lacks them, its places stand in.
-pub fn words_of_step(page: Option<&Page>, step: &StepRow) -> String {
+pub(crate) fn words_of_step(page: Option<&Page>, step: &StepRow) -> String {
     match page.and_then(|page| page.step(step.number)) {
         Some(point) => strip_markdown(&point.text),
         None => {
@@ -147,14 +151,14 @@ pub fn words_of_step(page: Option<&Page>, step: &StepRow) -> String {
 }
 
 /// Returns the first sentence of a step, without its number.
-pub fn title_of_step(page: Option<&Page>, step: &StepRow) -> String {
+pub(crate) fn title_of_step(page: Option<&Page>, step: &StepRow) -> String {
     let words = words_of_step(page, step);
     let title = words.split(". ").nth(1).and_then(|text| text.split('。').next());
     title.unwrap_or_default().trim_end_matches('.').to_owned()
 }
 
 /// Removes the Markdown markup from text. Only the text of a link remains.
-pub fn strip_markdown(text: &str) -> String {
+pub(crate) fn strip_markdown(text: &str) -> String {
     let text = without_comments(text).trim().replace("**", "");
     let mut plain = String::new();
     let mut rest = text.as_str();

@@ -32,7 +32,7 @@ mod mistakes;
 mod step;
 
 /// Returns the hints for the tests that the words name, or else for the learner's position.
-pub fn of(course: &Course, words: &[String], place: &Place, level: u32) -> Result<String> {
+pub(crate) fn of(course: &Course, words: &[String], place: &Place, level: u32) -> Result<String> {
     if !words.is_empty() {
         return of_tests(course, words, level);
     }

@@ -31,7 +31,7 @@ use course::{Course, Exit, MAKE, Result, Run, RunShare, RunVerdict, root};
 use std::fs;
 use std::time::{Duration, Instant};
 
-pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit> {
+pub(crate) fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit> {
     let StressArguments { tests, modes, time, share, .. } = arguments;
     let selected = selected(course, tests)?;
     let json = open_json(tests.json.as_deref())?;

@@ -14,13 +14,13 @@ use std::{fs, io};
 const FAILED_STEP_FILE: &str = "failed-step.json";
 
 /// Returns the folder in which the runner keeps the files of runs.
-pub fn folder() -> Result<PathBuf> {
+pub(crate) fn folder() -> Result<PathBuf> {
     Ok(Artifacts::folder_in(&Cargo::new(&Interrupt::default()).target_directory()?))
 }
 
 /// Returns the file with this name of the run of a test that commands show by default. If that run
 /// belongs to another test, returns the newest file.
-pub fn newest(test: &str, name: &str) -> Option<PathBuf> {
+pub(crate) fn newest(test: &str, name: &str) -> Option<PathBuf> {
     if latest_test_and_run().is_some_and(|(latest, _)| latest == test) {
         return Some(latest().ok()?.join(name)).filter(|file| file.is_file());
     }
@@ -30,7 +30,7 @@ pub fn newest(test: &str, name: &str) -> Option<PathBuf> {
 }
 
 /// Returns the folder of the newest kept run of a test with this seed, simulated or not.
-pub fn with_seed(test: &str, seed: u64) -> Option<PathBuf> {
+pub(crate) fn with_seed(test: &str, seed: u64) -> Option<PathBuf> {
     let runs = fs::read_dir(folder().ok()?.join(test)).ok()?.flatten();
     let has_seed = |name: &str| {
         name == format!("seed-{seed}") || RunId::seed_in_directory_name(name) == Some(seed)
@@ -40,13 +40,13 @@ pub fn with_seed(test: &str, seed: u64) -> Option<PathBuf> {
 }
 
 /// Returns the name of the test that failed last, and the name of the run's folder.
-pub fn latest_test_and_run() -> Option<(String, String)> {
+pub(crate) fn latest_test_and_run() -> Option<(String, String)> {
     let run = labos::files::canonical(&latest().ok()?).ok()?;
     let name = |path: &Path| Some(path.file_name()?.to_string_lossy().into_owned());
     Some((name(run.parent()?)?, name(&run)?))
 }
 
-pub fn latest() -> Result<PathBuf> {
+pub(crate) fn latest() -> Result<PathBuf> {
     let latest = Artifacts::latest_in(&folder()?);
     if let Some(FailedStep { part, number, .. }) = failed_step() {
         return Err(Error::usage(say!(
@@ -61,13 +61,13 @@ pub fn latest() -> Result<PathBuf> {
 }
 
 /// Makes a step test the subject of commands without arguments, until another run is kept.
-pub fn set_failed_step(artifacts: &Artifacts, step: &FailedStep) -> io::Result<()> {
+pub(crate) fn set_failed_step(artifacts: &Artifacts, step: &FailedStep) -> io::Result<()> {
     artifacts.forget_latest();
     fs::write(artifacts.root.join(FAILED_STEP_FILE), serde_json::to_vec(step)?)
 }
 
 /// Returns the step test that the last diagnosis was about, unless the code has changed since.
-pub fn failed_step() -> Option<FailedStep> {
+pub(crate) fn failed_step() -> Option<FailedStep> {
     let folder = folder().ok().filter(|folder| !Artifacts::latest_in(folder).exists())?;
     let file = folder.join(FAILED_STEP_FILE);
     let written = file.metadata().ok()?.modified().ok()?;

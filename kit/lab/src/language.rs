@@ -4,7 +4,7 @@ use explain::Language;
 use std::env;
 
 /// Returns the language of the user's locale. The runner's own unit tests expect English.
-pub fn language_of_user() -> Language {
+pub(crate) fn language_of_user() -> Language {
     let mut locales = ["LC_ALL", "LC_MESSAGES", "LANG"].into_iter().flat_map(env::var);
     match locales.find(|locale| !locale.is_empty()) {
         _ if cfg!(test) => Language::English,

@@ -11,7 +11,7 @@ use crate::text::{counted, short, wrapped};
 use course::{Course, Error, MAKE, Part, Result, StepRow, format_points, root};
 use std::fmt::Write;
 
-pub fn tasks(course: &Course, words: &[String]) -> Result<String> {
+pub(crate) fn tasks(course: &Course, words: &[String]) -> Result<String> {
     let mut parts: Vec<&Part> = Vec::new();
     for word in words {
         let named = course.parts_named(word);
@@ -63,7 +63,7 @@ fn by_step(part: &Part, steps: &[steps::Step], others: &[Task]) -> String {
 }
 
 /// Prints the course as a table, for `lab list`.
-pub fn list(course: &Course) -> String {
+pub(crate) fn list(course: &Course) -> String {
     let names = course.tests().map(|(_, test)| test.name.len());
     let width = names.max().unwrap_or(0);
     course

@@ -24,7 +24,7 @@ use viewer::{Columns, Entry};
 mod follow;
 mod loops;
 
-pub fn log(course: &Course, arguments: LogArguments) -> Result<Exit> {
+pub(crate) fn log(course: &Course, arguments: LogArguments) -> Result<Exit> {
     // If the reader closes the pipe (`lab log | head`), printing stops. This is not an error.
     let printed = match arguments.follow {
         true => follow::follow(&folder()?, &arguments),

@@ -11,7 +11,7 @@ use std::path::Path;
 const TOPICS_OF_TESTS: [&str; 5] = ["applier", "client", "cluster", "history", PRINTED_TOPIC];
 
 /// Refuses a topic that no log line can have.
-pub fn check(filter: &LogFilter, workspace: &Path) -> Result<()> {
+pub(crate) fn check(filter: &LogFilter, workspace: &Path) -> Result<()> {
     let known = topics(workspace);
     let Some(wrong) = filter.unmatched_topic(&known) else { return Ok(()) };
     let known: Vec<&str> = known.iter().map(String::as_str).collect();

@@ -16,7 +16,7 @@ const FOLDERS_OF_TESTS: [&str; 3] = ["tests", "editions", "kit"];
 
 /// A look that has run all its checks, or has ended at a finding.
 #[derive(Debug, Default, Serialize, Deserialize)]
-pub struct Look {
+pub(crate) struct Look {
     pub inputs: String,
     /// Whether only the checks that need no compiler have run.
     pub is_of_reference: bool,
@@ -33,7 +33,7 @@ pub struct Look {
 
 /// A failure that shows that the solution is wrong.
 #[derive(Debug, Serialize, Deserialize)]
-pub struct Finding {
+pub(crate) struct Finding {
     pub test: String,
     /// The seed of the run and the id of its cause. A step test has neither.
     pub seed: Option<u64>,
@@ -46,7 +46,7 @@ pub struct Finding {
 
 /// A run that counts neither as passed nor as failed.
 #[derive(Debug, Serialize, Deserialize)]
-pub struct UnclearRun {
+pub(crate) struct UnclearRun {
     pub test: String,
     pub seed: u64,
     pub why: Doubt,
@@ -55,7 +55,7 @@ pub struct UnclearRun {
 
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Doubt {
+pub(crate) enum Doubt {
     /// The test could not bring about the case that it checks.
     NothingMeasured,
     Undecided,
@@ -69,33 +69,33 @@ pub enum Doubt {
 }
 
 /// Identifies the code, the tests and the settings on which a look depends.
-pub fn inputs_of(part: &Part) -> String {
+pub(crate) fn inputs_of(part: &Part) -> String {
     let hash = |folder| code_version::hash(&root().join(folder)).unwrap_or_default();
     format!("{} {}{}", code_of(part), FOLDERS_OF_TESTS.map(hash).join(" "), seed_settings())
 }
 
 impl Look {
     /// Returns the look at the present code, if there has been one.
-    pub fn current(part: &Part) -> Option<Look> {
+    pub(crate) fn current(part: &Part) -> Option<Look> {
         Look::read(part).filter(|look| look.inputs == inputs_of(part))
     }
 
     /// Like [`Look::current`], but faster if the last look has found nothing.
-    pub fn current_finding(part: &Part) -> Option<Finding> {
+    pub(crate) fn current_finding(part: &Part) -> Option<Finding> {
         let look = Look::read(part)?;
         look.finding.filter(|_| look.inputs == inputs_of(part))
     }
 
-    pub fn has_passed(&self) -> bool {
+    pub(crate) fn has_passed(&self) -> bool {
         self.finding.is_none()
     }
 
     /// Returns the last look, which may be at older code.
-    pub fn read(part: &Part) -> Option<Look> {
+    pub(crate) fn read(part: &Part) -> Option<Look> {
         serde_json::from_slice(&fs::read(file(part)?).ok()?).ok()
     }
 
-    pub fn write(&self, part: &Part) {
+    pub(crate) fn write(&self, part: &Part) {
         let text = serde_json::to_vec(self).expect("a look has only texts and numbers");
         let _ = file(part).map(|file| fs::write(file, text));
     }

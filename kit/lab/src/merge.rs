@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 
 const MAX_LISTED_SHARES: usize = 20;
 
-pub fn merge(files: &[PathBuf], json: Option<&Path>) -> Result<Exit> {
+pub(crate) fn merge(files: &[PathBuf], json: Option<&Path>) -> Result<Exit> {
     let shares = files.iter().map(|file| Ok((file.as_path(), Results::read(file)?)));
     let shares: Vec<(&Path, Results)> = shares.collect::<Result<_>>()?;
     let files = Vec::from_iter(shares.iter().map(|(file, results)| (results.share, *file)));

@@ -5,10 +5,10 @@ mod levels;
 mod real_run;
 mod step_advice;
 
-pub use lessons::lessons;
-pub use levels::{Level, after_test, levels, rest_of_finish, what_is_left};
-pub use real_run::RealRun;
-pub use step_advice::{describe_failure, step_of_test};
+pub(crate) use lessons::lessons;
+pub(crate) use levels::{Level, after_test, levels, rest_of_finish, what_is_left};
+pub(crate) use real_run::RealRun;
+pub(crate) use step_advice::{describe_failure, step_of_test};
 
 use crate::guide::Page;
 use crate::language::{language_of_user, say};
@@ -39,7 +39,7 @@ const LABELS: [(&str, &str); 12] = [
     ("test", "测试"),
 ];
 
-pub fn without_unit_tests() -> String {
+pub(crate) fn without_unit_tests() -> String {
     let note = say!(
         "the unit tests do not compile, so they are left out: adapt or delete them",
         "单元测试无法编译，所以没有运行：请修改或删除它们"
@@ -47,7 +47,7 @@ pub fn without_unit_tests() -> String {
     line("note", &note)
 }
 
-pub fn next(course: &Course, position: &Position) -> String {
+pub(crate) fn next(course: &Course, position: &Position) -> String {
     let open = open(root());
     overview(course, position, &Progress::kept(), &open, &offers(course, position, &open))
 }
@@ -81,7 +81,7 @@ fn offers(course: &Course, position: &Position, open: &[Task]) -> String {
 }
 
 /// Returns the command that runs a finished part. At the end of the course, that is the cluster.
-pub fn real_run<'c>(course: &'c Course, part: &'c Part) -> Option<RealRun<'c>> {
+pub(crate) fn real_run<'c>(course: &'c Course, part: &'c Part) -> Option<RealRun<'c>> {
     let progress = Progress::kept();
     let open = open(root());
     let is_done = |part| need_in(course, part, &progress, &open) == Need::Nothing;
@@ -181,7 +181,7 @@ fn done_line(done: &[&Part], progress: &Progress) -> String {
 }
 
 /// Says what to do at a position.
-pub fn advice(position: &Position, progress: &Progress) -> String {
+pub(crate) fn advice(position: &Position, progress: &Progress) -> String {
     let name = &position.part.name;
     let page = path_of_page(position.part);
     let (what, rest) = match &position.need {
@@ -247,12 +247,12 @@ fn failure_advice(label: &str, test: &str, progress: &Progress) -> String {
 }
 
 /// Wraps a text after its label, which may be empty.
-pub fn paragraph(label: &str, text: &str) -> String {
+pub(crate) fn paragraph(label: &str, text: &str) -> String {
     wrapped(text, terminal::width().min(100), [&column(label), INDENT]).join("\n") + "\n"
 }
 
 /// Like [`paragraph`], for a command or a path that must stay on one line.
-pub fn line(label: &str, text: &str) -> String {
+pub(crate) fn line(label: &str, text: &str) -> String {
     format!("{}{text}\n", column(label))
 }
 

@@ -11,7 +11,7 @@ use course::{
 
 /// Translates the words that name parts or tests. The notices go to standard error, to keep them
 /// out of the results.
-pub fn translate(course: &Course, words: Vec<&mut String>) -> Result<()> {
+pub(crate) fn translate(course: &Course, words: Vec<&mut String>) -> Result<()> {
     for word in words {
         let notice = match is_ours(course, word) {
             true => collision(course, word, Standing::of_student),
@@ -23,7 +23,7 @@ pub fn translate(course: &Course, words: Vec<&mut String>) -> Result<()> {
 }
 
 /// Whether a word names a part or a test, here or in another course.
-pub fn has_meaning(course: &Course, word: &str) -> bool {
+pub(crate) fn has_meaning(course: &Course, word: &str) -> bool {
     is_known(course, word) || replace(course, &mut word.to_owned()) != Ok(None)
 }
 

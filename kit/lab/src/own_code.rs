@@ -1,6 +1,6 @@
 //! The student's source files: which there are, when they were saved, and which code they contain.
 
-pub mod code_version;
+pub(crate) mod code_version;
 
 use course::{Part, root, sorted, student_crates, version};
 use std::fs;
@@ -9,10 +9,10 @@ use std::time::SystemTime;
 
 /// Begins the `lib.rs` of a crate whose answers the learner has taken. The names of its parts
 /// follow. The mark is in the code, so that it goes when the learner's own files return.
-pub const ANSWERS_MARK: &str = "// This crate has the kit's answers to: ";
+pub(crate) const ANSWERS_MARK: &str = "// This crate has the kit's answers to: ";
 
 /// Whether the learner has taken the answers to this part.
-pub fn has_answers(part: &Part) -> bool {
+pub(crate) fn has_answers(part: &Part) -> bool {
     let file = root().join(part.student_crate()).join("src/lib.rs");
     let text = fs::read_to_string(file).unwrap_or_default();
     let parts = text.lines().next().and_then(|line| line.strip_prefix(ANSWERS_MARK));
@@ -21,7 +21,7 @@ pub fn has_answers(part: &Part) -> bool {
 
 /// Returns the sources in a folder and below it, in order. Temporary files that editors keep next
 /// to the sources are skipped.
-pub fn sources(folder: &Path) -> Vec<PathBuf> {
+pub(crate) fn sources(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).into_iter().flatten().flatten();
     let paths = entries
         .filter(|entry| !entry.file_name().to_string_lossy().starts_with(['.', '#']))
@@ -36,7 +36,7 @@ pub fn sources(folder: &Path) -> Vec<PathBuf> {
 }
 
 /// Returns the student's sources and manifests, each with the time at which it was saved.
-pub fn save_times(workspace: &Path) -> Vec<(SystemTime, PathBuf)> {
+pub(crate) fn save_times(workspace: &Path) -> Vec<(SystemTime, PathBuf)> {
     let mut times = Vec::new();
     for folder in student_crates().iter().map(|name| workspace.join(name)) {
         for file in sources(&folder.join("src")).into_iter().chain([folder.join("Cargo.toml")]) {
@@ -47,14 +47,14 @@ pub fn save_times(workspace: &Path) -> Vec<(SystemTime, PathBuf)> {
 }
 
 /// Identifies the code that a part runs: its own crate, and those that it is built on.
-pub fn code_of(part: &Part) -> String {
+pub(crate) fn code_of(part: &Part) -> String {
     let crates = part.student_crates().into_iter();
     let hashes = crates.map(|name| code_version::hash(&root().join(name)).unwrap_or_default());
     format!("{} {}", version(), hashes.collect::<Vec<_>>().join(" "))
 }
 
 /// Whether this tree is a clone with the solutions, and Git sees no edit in the code of a part.
-pub fn is_unedited_reference(part: &Part) -> bool {
+pub(crate) fn is_unedited_reference(part: &Part) -> bool {
     root().join("staff").is_dir()
         && root().join(".git").exists()
         && code_version::has_changes(root(), &part.student_crates()) == Some(false)

@@ -1,7 +1,7 @@
 //! Writes the picture of a run, a page for the browser. The runner does this for every failure that
 //! it reports.
 
-pub mod captions;
+pub(crate) mod captions;
 
 use crate::language::language_of_user;
 use crate::run::artifacts::REPORT_FILE;
@@ -22,7 +22,7 @@ const PICTURE_FILE: &str = "picture.html";
 const PICTURE_MARK: &str = "default-src 'none'; style-src 'unsafe-inline'; script-src";
 
 /// Draws a failure that has just happened into its folder. Returns the path of the page.
-pub fn draw(folder: &Path, test: &Test, run: &Run, diagnosis: Diagnosis) -> Result<PathBuf> {
+pub(crate) fn draw(folder: &Path, test: &Test, run: &Run, diagnosis: Diagnosis) -> Result<PathBuf> {
     let mut picture = Picture::read(folder)?;
     picture.commentary = commentary(Some(&Origin::current(test)), run);
     let notes = |trace| step_notes::for_picture(trace, None, Some(diagnosis.cause), folder, root());
@@ -32,7 +32,7 @@ pub fn draw(folder: &Path, test: &Test, run: &Run, diagnosis: Diagnosis) -> Resu
 }
 
 /// Returns the name of a run, and the comments of its scenario.
-pub fn commentary(origin: Option<&Origin>, run: &Run) -> Commentary {
+pub(crate) fn commentary(origin: Option<&Origin>, run: &Run) -> Commentary {
     let current = origin.filter(|origin| origin.has_same_scenario);
     let file = current.and_then(|origin| origin.test.scenario.as_ref());
     let comments = file.map(|file| captions::of(file, language_of_user())).unwrap_or_default();
@@ -45,11 +45,11 @@ pub fn commentary(origin: Option<&Origin>, run: &Run) -> Commentary {
     }
 }
 
-pub fn page_of(source: &Path) -> PathBuf {
+pub(crate) fn page_of(source: &Path) -> PathBuf {
     if source.is_dir() { source.join(PICTURE_FILE) } else { source.with_extension("html") }
 }
 
-pub fn write(mut picture: Picture, source: &Path) -> Result<PathBuf> {
+pub(crate) fn write(mut picture: Picture, source: &Path) -> Result<PathBuf> {
     let page = page_of(source);
     if !picture.commentary.has_passed {
         picture.failure = fs::read_to_string(source.join(REPORT_FILE)).ok().and_then(first_line);

@@ -23,7 +23,7 @@ use std::slice::from_ref;
 use viewer::Picture;
 
 /// Draws a file or the folder of a run. Returns the path of the page.
-pub fn picture(course: &Course, shown: &ShownRun) -> Result<PathBuf> {
+pub(crate) fn picture(course: &Course, shown: &ShownRun) -> Result<PathBuf> {
     let path = &shown_run::find(course, shown)?;
     if path == Path::new("-") {
         let problem = "a picture is written next to its file: save the input, and name that file";

@@ -10,7 +10,7 @@ use std::fs;
 
 /// Returns the printed lines if the user has asked for them. Otherwise, if a run that passed has
 /// printed, returns one line with the command that shows them.
-pub fn lines_or_advice(results: &Results, arguments: &TestArguments) -> String {
+pub(crate) fn lines_or_advice(results: &Results, arguments: &TestArguments) -> String {
     let runs = results.tests.iter().flat_map(|test| test.runs.iter().map(|run| (&*test.name, run)));
     let mut runs = runs.filter(|(_, run)| run.printed_lines > 0);
     if arguments.shows_printed {

@@ -1,7 +1,7 @@
 //! Stores the latest result of each test in `target/lab/progress.json`, for `lab next` and `lab
 //! hint`. The finished parts are also in a file that Git [tracks](tracked).
 
-pub mod tracked;
+pub(crate) mod tracked;
 
 use crate::kept_runs;
 use crate::own_code::code_of;
@@ -34,7 +34,7 @@ fn file(folder: &Path) -> PathBuf {
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-pub struct Progress {
+pub(crate) struct Progress {
     #[serde(default)]
     version: u64,
     tests: BTreeMap<String, Last>,
@@ -68,7 +68,7 @@ pub struct Progress {
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub struct Sighting {
+pub(crate) struct Sighting {
     /// See [`code_of`]. `None` if graded tests have run since, whose results may move the step.
     pub code: Option<String>,
     /// `None` after the last step.
@@ -76,7 +76,7 @@ pub struct Sighting {
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-pub struct CurrentStep {
+pub(crate) struct CurrentStep {
     /// The learner's part, or an earlier one in which a step is broken.
     pub part: String,
     pub number: usize,
@@ -86,14 +86,14 @@ pub struct CurrentStep {
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-pub struct PassedStages {
+pub(crate) struct PassedStages {
     /// Identifies everything on which the result of a stage depends.
     pub inputs: String,
     pub commands: Vec<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub struct Finish {
+pub(crate) struct Finish {
     /// See [`code_of`].
     code: String,
     /// `None` if the part is done.
@@ -101,25 +101,25 @@ pub struct Finish {
 }
 
 impl Finish {
-    pub fn new(code: String, why_not_done: Option<String>) -> Finish {
+    pub(crate) fn new(code: String, why_not_done: Option<String>) -> Finish {
         Finish { code, why_not_done }
     }
 
     /// Whether the part's code has changed since.
-    pub fn is_old(&self, part: &Part) -> bool {
+    pub(crate) fn is_old(&self, part: &Part) -> bool {
         self.code != code_of(part)
     }
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
-pub struct Passes {
+pub(crate) struct Passes {
     /// The largest number of seeds in one simulation.
     pub seeds: u64,
     pub on_real_threads: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub enum Last {
+pub(crate) enum Last {
     Passed,
     Failed {
         what: String,
@@ -134,7 +134,7 @@ pub enum Last {
 
 impl Last {
     /// `again` is the command that reproduces the run.
-    pub fn failed(run: &Run, again: String) -> Last {
+    pub(crate) fn failed(run: &Run, again: String) -> Last {
         let cause = Some(Box::new(run.failure_cause()));
         let seed = run.simulated.as_ref().map(|_| run.seed);
         Last::Failed { what: run.in_brief(), cause, again, seed }
@@ -143,11 +143,11 @@ impl Last {
 
 impl Progress {
     /// Reads the stored progress. If there is no file, no test has run yet.
-    pub fn kept() -> Progress {
+    pub(crate) fn kept() -> Progress {
         kept_runs::folder().map(|folder| Progress::read(&folder)).unwrap_or_default()
     }
 
-    pub fn read(folder: &Path) -> Progress {
+    pub(crate) fn read(folder: &Path) -> Progress {
         let mut progress = Progress::read_results(folder);
         progress.tracked = Tracked::read(folder).unwrap_or_default();
         // The file may be missing or older, as after an upgrade or `git restore`.
@@ -180,7 +180,7 @@ impl Progress {
 
     /// Stores the results of an invocation. A test that was stopped or could not run keeps its
     /// earlier result.
-    pub fn note(folder: &Path, results: &Results) {
+    pub(crate) fn note(folder: &Path, results: &Results) {
         let mut progress = Progress::read(folder);
         progress.outdate_sightings();
         for test in &results.tests {
@@ -226,12 +226,12 @@ impl Progress {
     }
 
     /// Whether a test has failed with the present code, in a way that another run may not show.
-    pub fn has_rare_failure(&self, test: &str, part: &Part) -> bool {
+    pub(crate) fn has_rare_failure(&self, test: &str, part: &Part) -> bool {
         self.rare_failures.get(test).is_some_and(|code| *code == code_of(part))
     }
 
     /// Stores the result of one test.
-    pub fn set(folder: &Path, test: &str, last: Last) {
+    pub(crate) fn set(folder: &Path, test: &str, last: Last) {
         let mut progress = Progress::read(folder);
         if last != Last::Passed {
             progress.passed_stages.clear();
@@ -241,7 +241,7 @@ impl Progress {
     }
 
     /// Stores the result of `lab finish`.
-    pub fn set_finish(folder: &Path, part: &Part, finish: Finish) {
+    pub(crate) fn set_finish(folder: &Path, part: &Part, finish: Finish) {
         let mut progress = Progress::read(folder);
         progress.tracked.set_done(&part.name, finish.why_not_done.is_none());
         if finish.why_not_done.is_none() && progress.tracked.is_detour(part) {
@@ -254,7 +254,7 @@ impl Progress {
     }
 
     /// Stores the part that the learner has chosen. A part that is done only ends a detour.
-    pub fn set_part(folder: &Path, part: &Part, is_open: bool) {
+    pub(crate) fn set_part(folder: &Path, part: &Part, is_open: bool) {
         let mut progress = Progress::read(folder);
         progress.tracked.detour = (is_open && part.on_request).then(|| part.name.clone());
         if is_open && !part.on_request {
@@ -264,7 +264,11 @@ impl Progress {
     }
 
     /// Forgets the results of code that was replaced. A part that is done stays so.
-    pub fn forget_part<'p>(folder: &Path, part: &Part, played: impl Iterator<Item = &'p Part>) {
+    pub(crate) fn forget_part<'p>(
+        folder: &Path,
+        part: &Part,
+        played: impl Iterator<Item = &'p Part>,
+    ) {
         let mut progress = Progress::read(folder);
         if !progress.tracked.is_done(part) {
             progress.finishes.remove(&part.name);
@@ -276,7 +280,7 @@ impl Progress {
         progress.write(folder);
     }
 
-    pub fn set_step(folder: &Path, part: &Part, step: Option<usize>) {
+    pub(crate) fn set_step(folder: &Path, part: &Part, step: Option<usize>) {
         let mut progress = Progress::read(folder);
         if progress.steps.insert(part.name.clone(), step) != Some(step) {
             progress.write(folder);
@@ -284,11 +288,11 @@ impl Progress {
     }
 
     /// Returns `None` if nothing is known about the part.
-    pub fn step_in(&self, part: &Part) -> Option<Option<usize>> {
+    pub(crate) fn step_in(&self, part: &Part) -> Option<Option<usize>> {
         self.steps.get(&part.name).copied()
     }
 
-    pub fn set_sighting(folder: &Path, part: &Part, sighting: Sighting) {
+    pub(crate) fn set_sighting(folder: &Path, part: &Part, sighting: Sighting) {
         let mut progress = Progress::read(folder);
         if progress.sighting_of(part) != Some(&sighting) {
             if let Some(CurrentStep { part, number, failure: Some(failure), .. }) = &sighting.step
@@ -301,7 +305,7 @@ impl Progress {
         }
     }
 
-    pub fn sighting_of(&self, part: &Part) -> Option<&Sighting> {
+    pub(crate) fn sighting_of(&self, part: &Part) -> Option<&Sighting> {
         self.sightings.get(&part.name)
     }
 
@@ -309,28 +313,28 @@ impl Progress {
         self.sightings.values_mut().for_each(|sighting| sighting.code = None);
     }
 
-    pub fn set_passed_stages(folder: &Path, part: &Part, stages: PassedStages) {
+    pub(crate) fn set_passed_stages(folder: &Path, part: &Part, stages: PassedStages) {
         let mut progress = Progress::read(folder);
         progress.passed_stages.insert(part.name.clone(), stages);
         progress.write(folder);
     }
 
-    pub fn passed_stages_of(&self, part: &Part) -> Option<&PassedStages> {
+    pub(crate) fn passed_stages_of(&self, part: &Part) -> Option<&PassedStages> {
         self.passed_stages.get(&part.name)
     }
 
-    pub fn finish_of(&self, part: &Part) -> Option<&Finish> {
+    pub(crate) fn finish_of(&self, part: &Part) -> Option<&Finish> {
         self.finishes.get(&part.name)
     }
 
     /// Whether the last finish of a part has passed, on the code as it is now.
-    pub fn is_finished_now(&self, part: &Part) -> bool {
+    pub(crate) fn is_finished_now(&self, part: &Part) -> bool {
         self.finish_of(part).is_some_and(|it| it.why_not_done.is_none() && !it.is_old(part))
     }
 
     /// Forgets the failure of a test, because the command that reproduced it now passes. Whether
     /// the whole test passes is not known yet.
-    pub fn forget(folder: &Path, selected: &SelectedTest, run: &Run) {
+    pub(crate) fn forget(folder: &Path, selected: &SelectedTest, run: &Run) {
         let mut progress = Progress::read(folder);
         progress.outdate_sightings();
         let fixed = command_to_reproduce(selected, run);
@@ -349,15 +353,15 @@ impl Progress {
         }
     }
 
-    pub fn of(&self, test: &str) -> Option<&Last> {
+    pub(crate) fn of(&self, test: &str) -> Option<&Last> {
         self.tests.get(test)
     }
 
-    pub fn passes_of(&self, test: &str) -> Option<Passes> {
+    pub(crate) fn passes_of(&self, test: &str) -> Option<Passes> {
         self.passes.get(test).copied()
     }
 
-    pub fn failure_of(&self, test: &str) -> Option<Cause> {
+    pub(crate) fn failure_of(&self, test: &str) -> Option<Cause> {
         match self.of(test)? {
             Last::Failed { cause: Some(cause), .. } => Some(Cause::clone(cause)),
             Last::Failed { what, .. } => Some(Cause::of_text(what)),

@@ -6,7 +6,7 @@
 mod notes;
 mod recorded;
 
-pub use recorded::replay_and_keep;
+pub(crate) use recorded::replay_and_keep;
 
 use crate::arguments::TestArguments;
 use crate::diagnose::Inquiry;
@@ -46,7 +46,7 @@ const MAX_LOG_LINES: usize = 500;
 
 /// The files that are kept next to the log of a smaller run.
 const SHRINK_RESULT_FILES: [&str; 2] = [SHRUNK_FILE, PASSING_FILE];
-pub const SHRUNK_FILE: &str = "shrunk.json";
+pub(crate) const SHRUNK_FILE: &str = "shrunk.json";
 
 fn usage_error() -> Error {
     Error::usage(course::translated(&format!(
@@ -62,7 +62,7 @@ fn no_failure_error() -> Error {
     ))
 }
 
-pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit> {
+pub(crate) fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit> {
     let is_last = arguments.choices.is_none()
         && arguments.request.seeds.is_none()
         && last_kept(course, &arguments.selectors, CHOICES_FILE).is_none();
@@ -105,7 +105,7 @@ pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit> {
 }
 
 /// Simulates one seed of one test with its whole log, without a report. Returns the run's folder.
-pub fn simulate_and_keep(course: &Course, arguments: &TestArguments) -> Result<PathBuf> {
+pub(crate) fn simulate_and_keep(course: &Course, arguments: &TestArguments) -> Result<PathBuf> {
     let session = Session::begin(arguments, select(course, &arguments.selectors)?)?;
     let ([selected], Some(seeds)) = (session.tests.as_slice(), arguments.request.seeds) else {
         return Err(usage_error());
@@ -233,7 +233,7 @@ fn debugger_commands(process: &TestProcess) -> String {
 /// Completes the arguments from the file of choices, if there is one. If the user names neither a
 /// file nor a seed, this is the file of the last failure. For a run that `lab shrink` found, also
 /// returns the seed of the original failure.
-pub fn with_choices(
+pub(crate) fn with_choices(
     course: &Course,
     mut arguments: TestArguments,
 ) -> Result<(TestArguments, Option<u64>)> {
@@ -318,7 +318,7 @@ fn last_on_real_threads(course: &Course, words: &[String]) -> Option<(String, u6
 
 /// Returns the file with this name of the run that was kept last. If `words` name a test, the run
 /// must belong to it.
-pub fn last_kept(course: &Course, words: &[String], name: &str) -> Option<PathBuf> {
+pub(crate) fn last_kept(course: &Course, words: &[String], name: &str) -> Option<PathBuf> {
     if words.is_empty() {
         return Some(kept_runs::latest().ok()?.join(name)).filter(|file| file.is_file());
     }
@@ -330,7 +330,11 @@ pub fn last_kept(course: &Course, words: &[String], name: &str) -> Option<PathBu
 /// Returns the choices that were kept with a seed's failure. They reproduce the run even after
 /// small changes to the code. Returns `None` if the user asks for other settings or for several
 /// seeds.
-pub fn matching_kept_choices(files: &RunFiles, session: &Session, seeds: Seeds) -> Option<PathBuf> {
+pub(crate) fn matching_kept_choices(
+    files: &RunFiles,
+    session: &Session,
+    seeds: Seeds,
+) -> Option<PathBuf> {
     let ChoicesFile { header, .. } = ChoicesFile::read(&files.file(CHOICES_FILE)).ok()?;
     let asked = &session.arguments.request.simulation;
     let simulation = header.simulation().ok()?.on_backend_of(asked);

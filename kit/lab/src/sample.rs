@@ -6,7 +6,7 @@ use serde_json::json;
 use std::time::Duration;
 
 /// Returns a course with two parts of Lab 2 and one of Lab 3, whose tests need more CPU time.
-pub fn course() -> Course {
+pub(crate) fn course() -> Course {
     let part = |name: &str, tests_per_core: u32, tests: &[(&str, u32, u64)]| {
         let tests = tests.iter().map(|(test, points, seconds)| {
             json!({ "name": test, "title": format!("the {test}"), "points": points,
@@ -25,12 +25,12 @@ pub fn course() -> Course {
     Course { parts: serde_json::from_value(json!(parts)).expect("the parts are valid") }
 }
 
-pub fn all(course: &Course) -> Vec<SelectedTest<'_>> {
+pub(crate) fn all(course: &Course) -> Vec<SelectedTest<'_>> {
     course.tests().map(|(part, test)| SelectedTest { part, test }).collect()
 }
 
 /// Returns a run that ended with this verdict after this many seconds.
-pub fn run(verdict: RunVerdict, number: u32, seconds: u64) -> Run {
+pub(crate) fn run(verdict: RunVerdict, number: u32, seconds: u64) -> Run {
     let (duration, work) =
         (Duration::from_millis(3070), Work::Agreement { bytes: 16278, agreements: 0 });
     let figures = Figures { duration, servers: 3, rpcs: 58, work };
@@ -49,7 +49,7 @@ pub fn run(verdict: RunVerdict, number: u32, seconds: u64) -> Run {
 }
 
 /// Returns the `file:line` of the first line of the reference that contains this text.
-pub fn line_with(file: &str, text: &str) -> String {
+pub(crate) fn line_with(file: &str, text: &str) -> String {
     let source = std::fs::read_to_string(course::root().join(file)).expect("a file of the tree");
     let index = source.lines().position(|line| line.contains(text)).expect("the file has the text");
     format!("{file}:{}", index + 1)

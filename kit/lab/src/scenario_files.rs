@@ -11,13 +11,13 @@ use std::io::{self, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-pub const FOLDER: &str = "scenarios";
+pub(crate) const FOLDER: &str = "scenarios";
 
 /// The folder of the scenarios that come with the kit.
 const EXAMPLES_FOLDER: &str = "docs/scenarios";
 
 /// The file in `target/lab` with the scenario that the last failed hunt reported.
-pub const LAST_SHRUNK_FILE: &str = "last-scenario.txt";
+pub(crate) const LAST_SHRUNK_FILE: &str = "last-scenario.txt";
 
 const MAX_FILE_BYTES: u64 = 1 << 20;
 
@@ -31,7 +31,7 @@ type ValidFile = (Part, String, PathBuf);
 
 /// A scenario file that cannot be played.
 #[derive(Debug)]
-pub struct InvalidFile {
+pub(crate) struct InvalidFile {
     pub name: String,
     /// The part that the file names, if that much can be read.
     pub part: Option<&'static str>,
@@ -40,7 +40,7 @@ pub struct InvalidFile {
 }
 
 /// Returns when each scenario was saved, and the name of its test.
-pub fn save_times(workspace: &Path) -> Vec<(SystemTime, String)> {
+pub(crate) fn save_times(workspace: &Path) -> Vec<(SystemTime, String)> {
     let mut times = Vec::new();
     for folder in [workspace.join(edition().own(FOLDER)), workspace.join(EXAMPLES_FOLDER)] {
         let mut files = Vec::new();
@@ -54,7 +54,7 @@ pub fn save_times(workspace: &Path) -> Vec<(SystemTime, String)> {
 }
 
 /// Adds the valid scenarios of a workspace to the course, and returns the others.
-pub fn add_to(course: &mut Course, workspace: &Path) -> Vec<InvalidFile> {
+pub(crate) fn add_to(course: &mut Course, workspace: &Path) -> Vec<InvalidFile> {
     let folder = workspace.join(edition().own(FOLDER));
     let mut files = Vec::new();
     let mut invalid = Vec::new();
@@ -219,7 +219,7 @@ fn hides_part(name: &str) -> bool {
 }
 
 /// Reads a scenario. The error fits after the file's path and a colon.
-pub fn read(file: &Path) -> Result<Scenario, String> {
+pub(crate) fn read(file: &Path) -> Result<Scenario, String> {
     let bytes = read_start(file).map_err(|error| format!(" {error}"))?;
     if bytes.len() as u64 > MAX_FILE_BYTES {
         return Err(format!(" the file has more than {MAX_FILE_BYTES} bytes; shorten it"));
@@ -276,7 +276,7 @@ fn check_name(course: &Course, name: &str) -> Result<()> {
 }
 
 /// Refuses a command that names an invalid scenario.
-pub fn refuse_named(invalid: &[InvalidFile], words: &[String]) -> Result<()> {
+pub(crate) fn refuse_named(invalid: &[InvalidFile], words: &[String]) -> Result<()> {
     let named = invalid.iter().find(|file| words.contains(&file.name));
     named.map_or(Ok(()), |file| Err(Error::usage(file.problem.clone())))
 }
@@ -290,7 +290,7 @@ fn last_failed_scenario() -> Result<PathBuf> {
 }
 
 /// Copies the scenario of the last failure to the student's folder. Returns the text to print.
-pub fn keep(course: &Course, name: &str, workspace: &Path) -> Result<String> {
+pub(crate) fn keep(course: &Course, name: &str, workspace: &Path) -> Result<String> {
     let name = name.strip_suffix(".txt").unwrap_or(name);
     check_name(course, name)?;
     let last = last_failed_scenario()?;

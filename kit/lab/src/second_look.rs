@@ -10,7 +10,7 @@ mod search;
 mod stages;
 mod words;
 
-pub use words::turned_off;
+pub(crate) use words::turned_off;
 
 use crate::arguments::TestArguments;
 use crate::language::say;
@@ -26,26 +26,26 @@ use course::{Course, Error, Exit, Part, Result};
 use search::{Search, Shown};
 
 /// A look that is due if the part's graded tests pass.
-pub struct DueLook<'c> {
+pub(crate) struct DueLook<'c> {
     pub part: &'c Part,
     /// The inputs with which the graded tests are built.
     inputs: String,
 }
 
 /// A look, or the reason why it has no result.
-pub struct TakenLook<'c> {
+pub(crate) struct TakenLook<'c> {
     pub part: &'c Part,
     pub result: Result<Look>,
 }
 
 impl<'c> DueLook<'c> {
     /// Call this before the graded tests are built.
-    pub fn at(part: &'c Part) -> DueLook<'c> {
+    pub(crate) fn at(part: &'c Part) -> DueLook<'c> {
         DueLook { part, inputs: inputs_of(part) }
     }
 
     /// Takes the look, and prints what it has tried. Unless it passes, it prints the verdict too.
-    pub fn take(
+    pub(crate) fn take(
         &self,
         course: &Course,
         graded: &TestArguments,
@@ -111,7 +111,7 @@ impl<'c> DueLook<'c> {
 }
 
 impl TakenLook<'_> {
-    pub fn exit(&self) -> Exit {
+    pub(crate) fn exit(&self) -> Exit {
         match &self.result {
             Ok(look) if look.has_passed() => Exit::Passed,
             Ok(_) => Exit::Failed,

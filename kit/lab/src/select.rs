@@ -4,13 +4,13 @@
 use course::{Course, Error, MAKE, Part, Result, SortedSet, Test};
 
 #[derive(Debug, Clone, Copy)]
-pub struct SelectedTest<'c> {
+pub(crate) struct SelectedTest<'c> {
     pub part: &'c Part,
     pub test: &'c Test,
 }
 
 /// Returns the tests that `words` name, each once, in course order.
-pub fn select<'c>(course: &'c Course, words: &[String]) -> Result<Vec<SelectedTest<'c>>> {
+pub(crate) fn select<'c>(course: &'c Course, words: &[String]) -> Result<Vec<SelectedTest<'c>>> {
     if words.is_empty() {
         return Err(unknown_word_error(course, None));
     }
@@ -27,7 +27,7 @@ pub fn select<'c>(course: &'c Course, words: &[String]) -> Result<Vec<SelectedTe
 }
 
 /// Returns the one part of the course that a word names.
-pub fn part_named<'c>(course: &'c Course, word: &str) -> Result<&'c Part> {
+pub(crate) fn part_named<'c>(course: &'c Course, word: &str) -> Result<&'c Part> {
     match course.parts_named(word)[..] {
         [part] if !part.is_beyond() => Ok(part),
         _ => {
@@ -38,24 +38,24 @@ pub fn part_named<'c>(course: &'c Course, word: &str) -> Result<&'c Part> {
 }
 
 /// The parts of the course itself.
-pub fn parts_of(course: &Course) -> impl Iterator<Item = &Part> {
+pub(crate) fn parts_of(course: &Course) -> impl Iterator<Item = &Part> {
     course.parts.iter().filter(|part| !part.is_beyond())
 }
 
 /// The parts through which the watch leads by itself.
-pub fn usual_parts(course: &Course) -> impl Iterator<Item = &Part> {
+pub(crate) fn usual_parts(course: &Course) -> impl Iterator<Item = &Part> {
     parts_of(course).filter(|part| !part.on_request)
 }
 
 /// The part itself, and the other tests and scenarios that finishing it plays.
-pub fn played_for<'c>(course: &'c Course, part: &'c Part) -> impl Iterator<Item = &'c Part> {
+pub(crate) fn played_for<'c>(course: &'c Course, part: &'c Part) -> impl Iterator<Item = &'c Part> {
     let others =
         [course.scenarios(part), course.examples(part), course.beyond(part), course.hunt(part)];
     [part].into_iter().chain(others.into_iter().flatten())
 }
 
 /// The part, and the earlier ones in the same crate, because work on it may have broken them.
-pub fn with_earlier_parts<'c>(course: &'c Course, part: &'c Part) -> Vec<&'c Part> {
+pub(crate) fn with_earlier_parts<'c>(course: &'c Course, part: &'c Part) -> Vec<&'c Part> {
     let earlier = course.parts.iter().take_while(|it| it.name != part.name);
     let earlier = earlier.filter(|it| !it.is_beyond() && it.package == part.package);
     earlier.chain([part]).collect()
@@ -63,7 +63,7 @@ pub fn with_earlier_parts<'c>(course: &'c Course, part: &'c Part) -> Vec<&'c Par
 
 /// Refuses tests that do not belong to a part or lab: `make test-3A TEST=figure_8_2c` contradicts
 /// itself.
-pub fn check_all_in_part(course: &Course, part: &str, tests: &[SelectedTest]) -> Result<()> {
+pub(crate) fn check_all_in_part(course: &Course, part: &str, tests: &[SelectedTest]) -> Result<()> {
     let parts = course.parts_named(part);
     let is_of_other = |it: &&SelectedTest| {
         let name = if it.test.scenario.is_some() { it.part.in_course() } else { &it.part.name };
@@ -79,7 +79,7 @@ pub fn check_all_in_part(course: &Course, part: &str, tests: &[SelectedTest]) ->
 
 /// Returns the tests that can run with each server in its own process. Prints which parts are left
 /// out, and why. If no test remains, this is an error.
-pub fn runnable_in_processes(tests: Vec<SelectedTest>) -> Result<Vec<SelectedTest>> {
+pub(crate) fn runnable_in_processes(tests: Vec<SelectedTest>) -> Result<Vec<SelectedTest>> {
     let (ours, left): (Vec<_>, Vec<_>) =
         tests.into_iter().partition(|it| it.part.in_one_process.is_none());
     let reasons = left.iter().map(|SelectedTest { part, .. }| {
@@ -98,12 +98,12 @@ pub fn runnable_in_processes(tests: Vec<SelectedTest>) -> Result<Vec<SelectedTes
 }
 
 /// Whether a word selects any test.
-pub fn is_known(course: &Course, word: &str) -> bool {
+pub(crate) fn is_known(course: &Course, word: &str) -> bool {
     !tests_named_by(course, word).is_empty()
 }
 
 /// Refuses a word that selects no test, with a suggestion, as [`select`] does.
-pub fn check_known(course: &Course, words: &[String]) -> Result<()> {
+pub(crate) fn check_known(course: &Course, words: &[String]) -> Result<()> {
     match words.iter().find(|word| !is_known(course, word)) {
         Some(word) => Err(unknown_word_error(course, Some(word))),
         None => Ok(()),
@@ -111,7 +111,7 @@ pub fn check_known(course: &Course, words: &[String]) -> Result<()> {
 }
 
 /// If a name from Go fits several tests, says which one is chosen, and how to get the others.
-pub fn notice_of_choice(course: &Course, word: &str) -> Option<String> {
+pub(crate) fn notice_of_choice(course: &Course, word: &str) -> Option<String> {
     course.test_by_other_name(word)?;
     let fitting = course.tests_by_other_name(word);
     let [(part, chosen), others @ ..] = &fitting[..] else { return None };
@@ -125,7 +125,7 @@ pub fn notice_of_choice(course: &Course, word: &str) -> Option<String> {
 }
 
 /// Returns the scenario whose file a word names, such as `late` for `scenarios/late.txt`.
-pub fn scenario_of_file<'c>(course: &'c Course, word: &str) -> Option<&'c str> {
+pub(crate) fn scenario_of_file<'c>(course: &'c Course, word: &str) -> Option<&'c str> {
     let name = word.strip_suffix(".txt")?.rsplit(['/', '\\']).next()?;
     let (_, test) = course.test(name)?;
     test.scenario.as_ref().map(|_| test.name.as_str())

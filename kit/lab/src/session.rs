@@ -4,7 +4,7 @@
 mod run_loop;
 mod seed_order;
 
-pub use run_loop::RunLoop;
+pub(crate) use run_loop::RunLoop;
 
 use crate::arguments::TestArguments;
 use crate::log_topics;
@@ -24,7 +24,7 @@ use std::sync::Mutex;
 use std::thread::available_parallelism;
 use std::time::Duration;
 
-pub fn selected<'c>(
+pub(crate) fn selected<'c>(
     course: &'c Course,
     arguments: &TestArguments,
 ) -> Result<Vec<SelectedTest<'c>>> {
@@ -43,7 +43,7 @@ pub fn selected<'c>(
 }
 
 /// Returns the parts whose scenario files run with them.
-pub fn parts_with_scenarios<'c>(
+pub(crate) fn parts_with_scenarios<'c>(
     course: &'c Course,
     arguments: &TestArguments,
 ) -> impl Iterator<Item = &'c Part> {
@@ -52,7 +52,7 @@ pub fn parts_with_scenarios<'c>(
 }
 
 /// One invocation of a command that runs tests.
-pub struct Session<'s> {
+pub(crate) struct Session<'s> {
     pub arguments: &'s TestArguments,
     pub tests: Vec<SelectedTest<'s>>,
     pub interrupt: Interrupt,
@@ -60,7 +60,7 @@ pub struct Session<'s> {
     earlier_cpu: Duration,
 }
 
-pub struct BuildOutput {
+pub(crate) struct BuildOutput {
     pub executables: Executables,
     pub artifacts: Artifacts,
     pub profile: Profile,
@@ -69,7 +69,7 @@ pub struct BuildOutput {
 impl<'s> Session<'s> {
     /// Begins a session. From now on, Ctrl-C stops the runs, and the runner still prints the
     /// results.
-    pub fn begin(
+    pub(crate) fn begin(
         arguments: &'s TestArguments,
         tests: Vec<SelectedTest<'s>>,
     ) -> Result<Session<'s>> {
@@ -77,7 +77,7 @@ impl<'s> Session<'s> {
     }
 
     /// Begins a session whose runs the caller can stop.
-    pub fn within(
+    pub(crate) fn within(
         interrupt: Interrupt,
         arguments: &'s TestArguments,
         tests: Vec<SelectedTest<'s>>,
@@ -88,14 +88,14 @@ impl<'s> Session<'s> {
 
     /// The CPU time of the tests, of their replays, and of the runner, which explains failures. It
     /// leaves out the compiler's.
-    pub fn cpu(&self) -> Duration {
+    pub(crate) fn cpu(&self) -> Duration {
         let own = labos::usage::cpu_time().unwrap_or_default();
         (own + self.interrupt.supervisor.cpu_of_runs()).saturating_sub(self.earlier_cpu)
     }
 
     /// Returns how many tests run at a time, which is at most the number of runs. A simulated test
     /// keeps a core busy. Tests on real threads mostly sleep.
-    pub fn jobs(&self, mode: Mode) -> usize {
+    pub(crate) fn jobs(&self, mode: Mode) -> usize {
         let cores = available_parallelism().map_or(1, usize::from);
         let by_default = match mode {
             Mode::Os | Mode::Process => default_jobs(&self.tests, cores),
@@ -106,16 +106,16 @@ impl<'s> Session<'s> {
     }
 
     /// The screen for the last report. The verdict of `lab finish` follows that of a stage.
-    pub fn screen(&self) -> Screen {
+    pub(crate) fn screen(&self) -> Screen {
         terminal::screen_of_failure().above(if self.arguments.is_stage { "\n" } else { "" })
     }
 
-    pub fn profile(&self) -> Profile {
+    pub(crate) fn profile(&self) -> Profile {
         Profile::of(self.arguments, &self.tests)
     }
 
     /// Checks the topics in `LOG`, then builds the test binaries.
-    pub fn build(&self, profile: Profile) -> Result<BuildOutput> {
+    pub(crate) fn build(&self, profile: Profile) -> Result<BuildOutput> {
         if let Some(filter) = &self.arguments.request.log_filter {
             log_topics::check(filter, root())?;
         }
@@ -124,7 +124,7 @@ impl<'s> Session<'s> {
         self.build_with(&cargo, profile)
     }
 
-    pub fn build_with(&self, cargo: &Cargo, profile: Profile) -> Result<BuildOutput> {
+    pub(crate) fn build_with(&self, cargo: &Cargo, profile: Profile) -> Result<BuildOutput> {
         let mut artifacts = cargo.open_artifacts()?;
         artifacts.origins = origin::texts(&self.tests);
         let executables = cargo.build_tests(&self.tests, profile, &artifacts)?;
@@ -133,17 +133,17 @@ impl<'s> Session<'s> {
 
     /// Marks the files that earlier invocations kept of these tests. Those of a test stay until it
     /// keeps a new run, or until [`Session::remove_outdated_runs`].
-    pub fn mark_runs_as_outdated(&self, built: &BuildOutput) {
+    pub(crate) fn mark_runs_as_outdated(&self, built: &BuildOutput) {
         self.tests.iter().for_each(|it| built.artifacts.mark_as_outdated(&it.test.name));
     }
 
-    pub fn remove_outdated_runs(&self, built: &BuildOutput) -> Result<()> {
+    pub(crate) fn remove_outdated_runs(&self, built: &BuildOutput) -> Result<()> {
         let mut names = self.tests.iter().map(|selected| &selected.test.name);
         Ok(names.try_for_each(|name| built.artifacts.remove_outdated(name))?)
     }
 
     /// Returns what runs these tests. Without seeds, each simulated test draws one.
-    pub fn runner<'r>(&'r self, built: &'r BuildOutput) -> Runner<'r> {
+    pub(crate) fn runner<'r>(&'r self, built: &'r BuildOutput) -> Runner<'r> {
         let seeds = || self.arguments.request.seeds.unwrap_or_else(|| Seeds::one(draw_seed()));
         Runner {
             executables: &built.executables,

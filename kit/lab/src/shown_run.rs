@@ -14,7 +14,7 @@ use course::{Course, Error, MAKE, Mode, RecordFile, Result, Run, RunVerdict, See
 use std::path::{Path, PathBuf};
 
 /// Returns the file or the folder to show.
-pub fn find(course: &Course, shown: &ShownRun) -> Result<PathBuf> {
+pub(crate) fn find(course: &Course, shown: &ShownRun) -> Result<PathBuf> {
     let mut found = find_kept(course, shown)?;
     if let Some(origin) = Origin::read(course, &found)
         && let Some(warning) = origin.warning()
@@ -48,7 +48,7 @@ fn replay(course: &Course, shown: &ShownRun, record: &Path) -> Result<PathBuf> {
     replay_and_keep(course, &arguments_of_replay(shown, None), record)
 }
 
-pub fn arguments_of_replay(shown: &ShownRun, seed: Option<u64>) -> TestArguments {
+pub(crate) fn arguments_of_replay(shown: &ShownRun, seed: Option<u64>) -> TestArguments {
     let seeds = seed.map(Seeds::one);
     let request = TestRequest { mode: Mode::Sim, seeds, ..shown.request.clone() };
     TestArguments { request, seed, optimized: shown.optimized, ..TestArguments::default() }

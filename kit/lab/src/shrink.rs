@@ -40,7 +40,7 @@ const SEARCH_TIME: Duration = Duration::from_secs(120);
 const MAX_PRINTED_CHOICES: usize = 10;
 
 /// Looks for a smaller run that fails like the one that the arguments name, or the last one.
-pub fn shrink(course: &Course, arguments: &TestArguments) -> Result<Exit> {
+pub(crate) fn shrink(course: &Course, arguments: &TestArguments) -> Result<Exit> {
     let arguments = &target::complete(course, arguments)?;
     let tests = select(course, &arguments.selectors)?;
     let seed = arguments.request.seeds.filter(|seeds| seeds.count() == Some(1)).map(Seeds::last);

@@ -2,7 +2,7 @@
 
 mod take;
 
-pub use take::take_crate;
+pub(crate) use take::take_crate;
 
 use crate::arguments::Place;
 use crate::position::{current_part, current_step, note_on_own_threads};
@@ -22,7 +22,7 @@ use std::path::{Path, PathBuf};
 /// The files of the learner's crate, by their paths in the tree.
 type Sources = BTreeMap<PathBuf, Source>;
 
-pub fn solution(course: &Course, place: &Place) -> Result<String> {
+pub(crate) fn solution(course: &Course, place: &Place) -> Result<String> {
     let solutions = read()?;
     let named = place.part_in(course)?;
     let part = named.unwrap_or_else(|| current_part(course));
@@ -61,7 +61,7 @@ pub fn solution(course: &Course, place: &Place) -> Result<String> {
 }
 
 /// Returns the further reading for a part that is done, if this tree has answers.
-pub fn where_to_compare(part: &Part) -> String {
+pub(crate) fn where_to_compare(part: &Part) -> String {
     if !is_available() {
         return String::new();
     }
@@ -73,7 +73,7 @@ pub fn where_to_compare(part: &Part) -> String {
     )
 }
 
-pub fn is_available() -> bool {
+pub(crate) fn is_available() -> bool {
     root().join(Solutions::FILE).exists()
 }
 

@@ -21,37 +21,37 @@ struct Shown {
 
 /// A place for one text, which is erased when this is dropped.
 #[derive(Debug)]
-pub struct Status {
+pub(crate) struct Status {
     number: u64,
 }
 
 impl Status {
     /// Whether the output is a terminal that can erase lines.
-    pub fn is_live() -> bool {
+    pub(crate) fn is_live() -> bool {
         stdout().is_terminal() && stderr().is_terminal() && enable_escape_codes()
     }
 
-    pub fn empty() -> Status {
+    pub(crate) fn empty() -> Status {
         static NEXT_NUMBER: AtomicU64 = AtomicU64::new(0);
         Status { number: NEXT_NUMBER.fetch_add(1, Ordering::Relaxed) }
     }
 
     /// Shows a text that only a terminal gets.
-    pub fn show(text: &str) -> Status {
+    pub(crate) fn show(text: &str) -> Status {
         let status = Status::empty();
         status.draw(Some(text));
         status
     }
 
     /// Shows a text that a file or a pipe gets too, as a line of standard error.
-    pub fn announce(text: &str) -> Status {
+    pub(crate) fn announce(text: &str) -> Status {
         let status = Status::empty();
         status.update(text);
         status
     }
 
     /// Replaces the text. A file or a pipe gets another line.
-    pub fn update(&self, text: &str) {
+    pub(crate) fn update(&self, text: &str) {
         if Status::is_live() {
             self.draw(Some(text));
         } else {
@@ -60,14 +60,14 @@ impl Status {
     }
 
     /// Prints whole lines to standard error, above the texts that are on the screen.
-    pub fn print_above(lines: &str) {
+    pub(crate) fn print_above(lines: &str) {
         if !lines.is_empty() {
             Status::suspend(|| _ = stderr().write_all(lines.as_bytes()));
         }
     }
 
     /// Takes the texts off the screen while `print` writes whole lines.
-    pub fn suspend(print: impl FnOnce()) {
+    pub(crate) fn suspend(print: impl FnOnce()) {
         let mut shown = SHOWN.lock().unwrap_or_else(PoisonError::into_inner);
         let _ = stderr().write_all(shown.erase().as_bytes());
         print();

@@ -39,14 +39,14 @@ struct Likeness {
 
 /// Judges the states of a trace. Removes them if the view cannot be trusted. The run in the
 /// trace's folder says which step is the wrong one.
-pub fn of(trace: &mut Trace, folder: &Path, sources: &Path) -> Option<Rc<dyn StepNotes>> {
+pub(crate) fn of(trace: &mut Trace, folder: &Path, sources: &Path) -> Option<Rc<dyn StepNotes>> {
     let wrong = wrong_step(trace, folder);
     notes(trace, wrong, sources)
 }
 
 /// Like [`of`], but a step is wrong only if it is the diagnosed `cause`: after a race, correct code
 /// makes wrong steps. If a film plays the failed run on, the notes are for that film.
-pub fn for_picture(
+pub(crate) fn for_picture(
     failed: &mut Trace,
     film: Option<&mut Trace>,
     cause: Option<Moment>,

@@ -6,7 +6,7 @@
 
 mod failed_step;
 
-pub use failed_step::{TestedSteps, test_steps};
+pub(crate) use failed_step::{TestedSteps, test_steps};
 
 use crate::progress::{Last, Progress};
 use crate::run::unit_tests::{DOES_NOT_APPLY, UnitFailure};
@@ -14,14 +14,14 @@ use crate::tasks::Task;
 use course::{Cause, Error, Part, Result, StepRow};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Step {
+pub(crate) struct Step {
     pub row: StepRow,
     /// Its open tasks.
     pub tasks: Vec<Task>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Verdict {
+pub(crate) enum Verdict {
     /// This many tests pass.
     Passes(usize),
     /// The step has no open tasks, and no tests that apply, as in an older tree.
@@ -40,7 +40,7 @@ pub enum Verdict {
 }
 
 /// Returns the steps of a part with their open tasks, and the part's tasks that no step names.
-pub fn with_tasks(part: &Part, open: &[Task]) -> (Vec<Step>, Vec<Task>) {
+pub(crate) fn with_tasks(part: &Part, open: &[Task]) -> (Vec<Step>, Vec<Task>) {
     let rows = part.steps();
     let step = |row: &StepRow| Step { row: row.clone(), tasks: Vec::new() };
     let mut steps: Vec<Step> = rows.iter().map(step).collect();
@@ -55,19 +55,19 @@ pub fn with_tasks(part: &Part, open: &[Task]) -> (Vec<Step>, Vec<Task>) {
 }
 
 /// Returns the step that a graded test judges, if there is one.
-pub fn judged_by(part: &Part, test: &str) -> Option<StepRow> {
+pub(crate) fn judged_by(part: &Part, test: &str) -> Option<StepRow> {
     part.steps().into_iter().find(|step| step.tests.iter().any(|name| name == test))
 }
 
 /// Returns the beginning of the names of a step's unit tests.
-pub fn test_prefix(part: &str, step: usize) -> String {
+pub(crate) fn test_prefix(part: &str, step: usize) -> String {
     format!("steps::part_{}::step_{step}_", part.to_lowercase())
 }
 
 /// Judges the steps in order, up to the first that needs work. `run` runs the unit tests of a step,
 /// and returns the failure of each, or `None` if it passes. Without `graded`, the graded tests of
 /// the steps do not count.
-pub fn judge(
+pub(crate) fn judge(
     steps: &[Step],
     graded: Option<&Progress>,
     mut run: impl FnMut(&Step) -> Vec<Option<UnitFailure>>,
@@ -96,19 +96,19 @@ pub fn judge(
 
 impl Step {
     /// Whether all its open tasks are comments, which a learner may forget to delete.
-    pub fn can_be_tested(&self) -> bool {
+    pub(crate) fn can_be_tested(&self) -> bool {
         self.tasks.iter().all(|task| task.is_comment)
     }
 }
 
 impl Verdict {
-    pub fn needs_work(&self) -> bool {
+    pub(crate) fn needs_work(&self) -> bool {
         !matches!(self, Verdict::Passes(_) | Verdict::Untested | Verdict::WaitsFor(_))
     }
 }
 
 /// Refuses the number of a step that a part does not have.
-pub fn check_number(part: &Part, number: usize) -> Result<()> {
+pub(crate) fn check_number(part: &Part, number: usize) -> Result<()> {
     let name = &part.name;
     match part.steps().len() {
         0 => Err(Error::usage(format!("{name} has no steps in this workspace: leave STEP out"))),
@@ -125,7 +125,7 @@ impl UnitFailure {
     }
 
     /// Whether the test has stopped at this open task.
-    pub fn has_reached(&self, task: &Task) -> bool {
+    pub(crate) fn has_reached(&self, task: &Task) -> bool {
         let words: Vec<&str> = self.output.split_whitespace().collect();
         !task.is_comment && words.join(" ").contains(&format!("{}: {}", task.part, task.what))
     }
@@ -167,7 +167,7 @@ fn with_graded_test(verdict: Verdict, test: &str, progress: &Progress, steps: &[
 }
 
 /// Whether a graded test has failed at this open task.
-pub fn is_reached(task: &Task, failure: &Cause) -> bool {
+pub(crate) fn is_reached(task: &Task, failure: &Cause) -> bool {
     failure.value("part").zip(failure.value("task")) == Some((&task.part, &task.what))
 }
 

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 /// Returns the folder in which version 2026.5 has kept the scenarios of another edition.
-pub fn folder_of_scenarios(workspace: &Path) -> PathBuf {
+pub(crate) fn folder_of_scenarios(workspace: &Path) -> PathBuf {
     let target = course::ask_for_target_directory().unwrap_or_else(|| workspace.join("target"));
     let own = edition().own(FOLDER);
     let earlier = target.join(&own);
@@ -23,13 +23,13 @@ pub fn folder_of_scenarios(workspace: &Path) -> PathBuf {
 }
 
 /// Moves the disks of a real cluster out of Cargo's target directory.
-pub fn rescue_cluster(data: &Path) -> io::Result<()> {
+pub(crate) fn rescue_cluster(data: &Path) -> io::Result<()> {
     labos::files::rescue_folder(&edition().results_in(Path::new("target")).join("cluster"), data)
 }
 
 /// Returns the invariant on messages that a recorded failure is about. Files of events from before
 /// 2027.1 have only its text.
-pub fn invariant_on_messages(id: Option<&str>, text: &str) -> Option<CauseId> {
+pub(crate) fn invariant_on_messages(id: Option<&str>, text: &str) -> Option<CauseId> {
     let mut invariants = CauseId::ALL.iter().copied().filter(|it| it.is_rule_on_messages());
     invariants.find(|invariant| match id {
         Some(id) => id == invariant.as_str(),

@@ -12,7 +12,7 @@ const START_BYTES: u64 = 512;
 
 /// Writes a file, unless that would replace a file of another kind. Every file of this kind has
 /// `mark` near its start.
-pub fn write(path: &Path, text: &str, mark: &str) -> Result<()> {
+pub(crate) fn write(path: &Path, text: &str, mark: &str) -> Result<()> {
     let earlier = start_of(path);
     if !earlier.is_empty() && !String::from_utf8_lossy(&earlier).contains(mark) {
         let path = short(path);
@@ -24,7 +24,7 @@ pub fn write(path: &Path, text: &str, mark: &str) -> Result<()> {
 
 /// Returns the first bytes of a regular file. Returns none for a pipe, because reading removes
 /// them.
-pub fn start_of(path: &Path) -> Vec<u8> {
+pub(crate) fn start_of(path: &Path) -> Vec<u8> {
     let mut start = Vec::new();
     if path.is_file() {
         // The caller meets the same error when it uses the file.
@@ -34,7 +34,7 @@ pub fn start_of(path: &Path) -> Vec<u8> {
 }
 
 /// Refuses a file that gzip has compressed.
-pub fn refuse_compressed(path: &Path) -> Result<()> {
+pub(crate) fn refuse_compressed(path: &Path) -> Result<()> {
     if !start_of(path).starts_with(b"\x1f\x8b") {
         return Ok(());
     }

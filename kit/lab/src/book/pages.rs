@@ -16,7 +16,7 @@ const CONTRIBUTORS_PAGES: [(&str, &str); 3] = [
 ];
 
 /// Copies `docs` and the other pages of a tree into the folder `book`.
-pub fn gather(tree: &Path, book: &Path) -> io::Result<()> {
+pub(crate) fn gather(tree: &Path, book: &Path) -> io::Result<()> {
     copy(tree, "docs", book)?;
     copy(tree, "README.md", book)?;
     let mut section = format!("{CONTRIBUTORS}\n");

@@ -9,7 +9,7 @@ use course::{
 use std::num::NonZeroU32;
 
 /// For `test`, `sim`, `beyond` and MIT's targets.
-pub fn test(call: &Call) -> Result<TestArguments> {
+pub(crate) fn test(call: &Call) -> Result<TestArguments> {
     let mut arguments = with_seeds(call)?;
     if !["sim", "beyond"].contains(&call.command.name) {
         return resolve_mode(arguments, mode_of_flag(call));
@@ -24,7 +24,7 @@ pub fn test(call: &Call) -> Result<TestArguments> {
 }
 
 /// The stages of `lab finish` choose their modes and seeds themselves.
-pub fn finish(call: &Call) -> Result<TestArguments> {
+pub(crate) fn finish(call: &Call) -> Result<TestArguments> {
     let arguments = TestArguments { seed: None, ..common(call)? };
     let setting = arguments.request.simulation.iter().find(|(name, _)| *name != "ALONE");
     if let Some((name, _)) = setting {
@@ -36,7 +36,7 @@ pub fn finish(call: &Call) -> Result<TestArguments> {
 }
 
 /// For `lab replay` and `lab shrink`, which only simulate.
-pub fn simulated(call: &Call) -> Result<TestArguments> {
+pub(crate) fn simulated(call: &Call) -> Result<TestArguments> {
     refuse_real_threads(call, call.get(settings::MODE))?;
     let mode = mode_of_flag(call).unwrap_or(Mode::Sim);
     let arguments = resolve_mode(with_seeds(call)?, Some(mode))?;
@@ -49,7 +49,7 @@ pub fn simulated(call: &Call) -> Result<TestArguments> {
 }
 
 /// Refuses `MODE` for a target that only simulates.
-pub fn refuse_real_threads(call: &Call, mode: Option<Mode>) -> Result<()> {
+pub(crate) fn refuse_real_threads(call: &Call, mode: Option<Mode>) -> Result<()> {
     let command = call.command.name;
     match mode.filter(|_| call.target.is_some()) {
         None | Some(Mode::Sim) => Ok(()),
@@ -74,7 +74,7 @@ fn with_seeds(call: &Call) -> Result<TestArguments> {
 }
 
 /// Returns the selected tests, and the settings that need no more than their values.
-pub fn common(call: &Call) -> Result<TestArguments> {
+pub(crate) fn common(call: &Call) -> Result<TestArguments> {
     let (selectors, part) = selection(call)?;
     let mut request = request(call)?;
     Ok(TestArguments {
@@ -100,7 +100,7 @@ pub fn common(call: &Call) -> Result<TestArguments> {
 }
 
 /// Returns what the user asks of every test's process.
-pub fn request(call: &Call) -> Result<TestRequest> {
+pub(crate) fn request(call: &Call) -> Result<TestRequest> {
     // If a test started this process, these variables belong to that test.
     let is_of_a_test = |name: &str| ["LAB_CHILD", "LAB_HOST"].contains(&name);
     let variable = |name: &str| call.variable(name).filter(|_| !is_of_a_test(name));

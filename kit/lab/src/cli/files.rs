@@ -6,7 +6,7 @@ use crate::arguments::{ExplainArguments, LogArguments, ShownRun};
 use course::{Call, Error, Result, Source, settings};
 use std::path::PathBuf;
 
-pub fn shown_run(call: &Call) -> Result<ShownRun> {
+pub(crate) fn shown_run(call: &Call) -> Result<ShownRun> {
     Ok(ShownRun {
         name: file(call)?,
         seed: call.get(settings::SHOWN_SEED),
@@ -15,7 +15,7 @@ pub fn shown_run(call: &Call) -> Result<ShownRun> {
     })
 }
 
-pub fn log(call: &Call) -> Result<Command> {
+pub(crate) fn log(call: &Call) -> Result<Command> {
     let inherited = settings::rows().filter(|row| call.source(row) == Some(Source::Environment));
     let arguments = LogArguments {
         run: shown_run(call)?,
@@ -44,7 +44,7 @@ pub fn log(call: &Call) -> Result<Command> {
     Ok(Command::Log(arguments))
 }
 
-pub fn events(call: &Call) -> Result<Command> {
+pub(crate) fn events(call: &Call) -> Result<Command> {
     match file(call)? {
         Some(file) => Ok(Command::Events(file)),
         None => {
@@ -53,7 +53,7 @@ pub fn events(call: &Call) -> Result<Command> {
     }
 }
 
-pub fn explain(call: &Call) -> Result<ExplainArguments> {
+pub(crate) fn explain(call: &Call) -> Result<ExplainArguments> {
     let folder = file(call)?.filter(|_| call.is_on(settings::AS_JSON));
     Ok(ExplainArguments {
         folder: folder.ok_or(Error::usage("explain needs the folder of a kept run, and --json"))?,

@@ -17,18 +17,18 @@ fn sections() -> impl Iterator<Item = &'static str> {
     PAGES.split("--\n")
 }
 
-pub fn pages() -> impl Iterator<Item = (&'static str, &'static str)> {
+pub(crate) fn pages() -> impl Iterator<Item = (&'static str, &'static str)> {
     sections().filter_map(|page| Some((page.strip_prefix("lab ")?.split_once(": ")?.0, page)))
 }
 
 /// Returns the page of a command, as it is printed.
-pub fn page(name: &str) -> String {
+pub(crate) fn page(name: &str) -> String {
     let page = pages().find(|(it, _)| *it == name).unwrap_or_default().1;
     page.replace("{RUNS}\n", sections().next().unwrap_or_default())
 }
 
 /// Lists all commands, the settings and the exit codes.
-pub fn overview() -> String {
+pub(crate) fn overview() -> String {
     let exit = |exit: &Exit| format!("  {:<5}{}\n", exit.code(), exit.meaning());
     let exits: String = Exit::ALL.iter().map(exit).collect();
     let overview =

@@ -8,7 +8,7 @@ use course::settings::{CLIENT, FILE, FILES, FOLLOW, KEY, LOG, RECORD, TEST};
 use course::{Call, Course, root};
 use std::ffi::OsString;
 
-pub fn ignore_those_of_others(call: &mut Call, course: &Course, invalid: &[InvalidFile]) {
+pub(crate) fn ignore_those_of_others(call: &mut Call, course: &Course, invalid: &[InvalidFile]) {
     let is_test = |word: &OsString| {
         let word = word.to_string_lossy();
         // For other programs, `TEST=1` is a switch.

@@ -3,7 +3,7 @@
 use course::{Course, Error, MAKE, Outline, Result, edition};
 
 /// Returns the words that select the target's tests, or those among them that fit a pattern.
-pub fn tests_of(target: &str, pattern: Option<String>) -> Result<Vec<String>> {
+pub(crate) fn tests_of(target: &str, pattern: Option<String>) -> Result<Vec<String>> {
     let parts = edition().outline.targets.get(target).expect("the edition has this target");
     if let Some(lab) = parts.strip_prefix(Outline::LEFT_OUT) {
         return Err(Error::usage(format!(

@@ -13,7 +13,7 @@ fn place(call: &Call) -> Place {
     }
 }
 
-pub fn hint(call: &Call) -> Result<Command> {
+pub(crate) fn hint(call: &Call) -> Result<Command> {
     let level = call.get(settings::LEVEL).unwrap_or(1);
     let mut place = place(call);
     let mut words = call.texts()?;
@@ -29,14 +29,14 @@ pub fn hint(call: &Call) -> Result<Command> {
 }
 
 /// Reads `step_3`, or the name of a unit test such as `part_2a::step_3_votes`.
-pub fn step_of_unit_test(name: &str) -> Option<(Option<String>, usize)> {
+pub(crate) fn step_of_unit_test(name: &str) -> Option<(Option<String>, usize)> {
     let mut path = name.rsplit("::");
     let number = path.next()?.strip_prefix("step_")?.split('_').next()?.parse().ok()?;
     let part = path.next().and_then(|module| module.strip_prefix("part_"));
     Some((part.map(str::to_uppercase), number))
 }
 
-pub fn solution(call: &Call) -> Result<Place> {
+pub(crate) fn solution(call: &Call) -> Result<Place> {
     let place = place(call);
     let (words, _) = selection(call)?;
     match &words[..] {

@@ -11,7 +11,7 @@ use std::time::Duration;
 /// How long a hunt takes if neither its time nor its number of scenarios is given.
 const DEFAULT_HUNT_TIME: Duration = Duration::from_secs(30);
 
-pub fn stress(call: &Call) -> Result<StressArguments> {
+pub(crate) fn stress(call: &Call) -> Result<StressArguments> {
     let mut tests = common(call)?;
     if tests.seed.is_some() {
         return Err(Error::usage(format!(
@@ -40,7 +40,7 @@ pub fn stress(call: &Call) -> Result<StressArguments> {
 }
 
 /// A part or a lab stands for its hunt.
-pub fn hunt(call: &Call) -> Result<StressArguments> {
+pub(crate) fn hunt(call: &Call) -> Result<StressArguments> {
     refuse_real_threads(call, call.get(settings::MODES).and_then(|mut modes| modes.pop()))?;
     let mut tests = common(call)?;
     let runs = call.get(settings::N);
@@ -67,7 +67,7 @@ pub fn hunt(call: &Call) -> Result<StressArguments> {
     Ok(StressArguments { time, runs, share, ..StressArguments::hunt(tests, seed) })
 }
 
-pub fn merge(call: &Call) -> Result<Command> {
+pub(crate) fn merge(call: &Call) -> Result<Command> {
     let files = call.words.iter().cloned().flat_map(labos::shell::files_in_argument);
     let files: Vec<PathBuf> = files.map(PathBuf::from).collect();
     if files.is_empty() {

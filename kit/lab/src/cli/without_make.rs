@@ -15,7 +15,7 @@ struct Targets<'w> {
 }
 
 /// If the words are make's, runs their targets until one fails, and ends with its exit code.
-pub fn forward(words: &[OsString]) -> Result<()> {
+pub(crate) fn forward(words: &[OsString]) -> Result<()> {
     let words: Option<Vec<&str>> = words.iter().map(|word| word.to_str()).collect();
     let Some(call) = Targets::read(&words.unwrap_or_default())? else {
         return Ok(());

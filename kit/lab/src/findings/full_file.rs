@@ -11,7 +11,7 @@ const FULL_BYTES: u64 = 59 << 20;
 /// The beginning shows how the logs came about, and the end shows what repeats.
 const BYTES_PER_END: u64 = 2 << 20;
 
-pub fn read(path: &Path, run: &Run) -> Option<Trace> {
+pub(crate) fn read(path: &Path, run: &Run) -> Option<Trace> {
     let causes = [CauseId::NoAgreement, CauseId::NotApplied, CauseId::NoAgreementOnMembers];
     CauseId::from_id(&run.failure_cause().id).filter(|id| causes.contains(id))?;
     let length = Some(path.metadata().ok()?.len()).filter(|length| *length > FULL_BYTES)?;

@@ -8,7 +8,7 @@ use trace::file::{self, Trace};
 use trace::{Append, Entries as _, Event, EventKind, Fact};
 use viewer::gaps::complete_from;
 
-pub mod states;
+pub(crate) mod states;
 
 /// The unoptimized runner explains and draws this many bytes of events in about a second.
 const LONG_BYTES: u64 = 2 << 20;
@@ -17,12 +17,12 @@ const LONG_BYTES: u64 = 2 << 20;
 const END_BYTES: u64 = 1 << 20;
 
 /// Whether this file of events takes seconds to read.
-pub fn is_long(path: &Path) -> bool {
+pub(crate) fn is_long(path: &Path) -> bool {
     path.metadata().is_ok_and(|file| file.len() > LONG_BYTES)
 }
 
 /// Returns `None` if the whole file is needed, or is quick to read.
-pub fn read(path: &Path, run: &Run) -> Option<Trace> {
+pub(crate) fn read(path: &Path, run: &Run) -> Option<Trace> {
     let id = CauseId::from_id(&run.failure_cause().id)?;
     // The story of a submit needs Raft's messages.
     if !id.is_of_service() || id.group() == CauseGroup::Submits || !is_long(path) {

@@ -29,7 +29,7 @@ const CORES_OF_COMPILER: usize = 4;
 const WEIGHT_OF_TABLE: Duration = Duration::from_millis(500);
 
 #[derive(Debug, Clone, PartialEq)]
-pub struct Cost {
+pub(crate) struct Cost {
     /// The time on the machine of the figures above.
     pub time: Duration,
     /// The part that is simulated. `None` on real threads, where the tests' own clocks decide.
@@ -40,7 +40,7 @@ fn cores() -> usize {
     available_parallelism().map_or(1, usize::from)
 }
 
-pub fn cost_of(tests: &[SelectedTest], arguments: &TestArguments, runs: u32) -> Cost {
+pub(crate) fn cost_of(tests: &[SelectedTest], arguments: &TestArguments, runs: u32) -> Cost {
     let jobs = arguments.jobs.map(|jobs| jobs.get() as usize);
     if arguments.request.mode != Mode::Sim {
         let jobs = jobs.unwrap_or_else(|| default_jobs(tests, cores())) as u64;
@@ -59,7 +59,7 @@ pub fn cost_of(tests: &[SelectedTest], arguments: &TestArguments, runs: u32) -> 
     Cost { time: Duration::from_secs_f64(seconds), simulates: arguments.selectors.first().cloned() }
 }
 
-pub struct Estimate {
+pub(crate) struct Estimate {
     /// How many times as long this machine takes.
     slowness: f64,
     /// The simulations that have ended, each with the time that it took.
@@ -67,14 +67,19 @@ pub struct Estimate {
 }
 
 impl Estimate {
-    pub fn for_this_machine() -> Estimate {
+    pub(crate) fn for_this_machine() -> Estimate {
         let fastest = (0..3).map(|_| time_of_sample()).min().unwrap_or(SAMPLE_TIME);
         // The sample says little if this program is optimized, or was suspended.
         let slowness = fastest.div_duration_f64(SAMPLE_TIME).clamp(0.3, 5.0);
         Estimate { slowness, measured: Vec::new() }
     }
 
-    pub fn time_to_compile(&self, package: &str, profile: Profile, target: &Path) -> Duration {
+    pub(crate) fn time_to_compile(
+        &self,
+        package: &str,
+        profile: Profile,
+        target: &Path,
+    ) -> Duration {
         let is_compiled = |name| is_kit_compiled(name, profile, target);
         let optimized = match (is_compiled(ANY_PACKAGE), is_compiled(package)) {
             (_, true) => CPU_TO_COMPILE_EDIT,
@@ -85,7 +90,7 @@ impl Estimate {
         cpu.mul_f64(self.slowness / cores().min(CORES_OF_COMPILER) as f64)
     }
 
-    pub fn time_of(&self, cost: &Cost) -> Duration {
+    pub(crate) fn time_of(&self, cost: &Cost) -> Duration {
         let pace = if cost.simulates.is_some() { self.pace_of(cost) } else { 1.0 };
         START_OF_STAGE.mul_f64(self.slowness) + cost.time.mul_f64(pace)
     }
@@ -101,7 +106,7 @@ impl Estimate {
         taken.div_duration_f64(expected)
     }
 
-    pub fn learn(&mut self, cost: &Cost, time: Duration) {
+    pub(crate) fn learn(&mut self, cost: &Cost, time: Duration) {
         self.measured.push((cost.clone(), time));
     }
 }

@@ -24,13 +24,13 @@ use std::time::{Duration, Instant};
 const SURPRISE: f64 = 1.5;
 
 /// Why a finish has ended before its last stage had passed.
-pub struct Stop {
+pub(crate) struct Stop {
     pub exit: Exit,
     /// The stage's command, or what else was going on.
     pub during: String,
 }
 
-pub struct Play<'p> {
+pub(crate) struct Play<'p> {
     pub course: &'p Course,
     pub part: &'p Part,
     /// The part's code when the finish began.
@@ -41,7 +41,7 @@ pub struct Play<'p> {
 
 impl Play<'_> {
     /// Returns `None` if all stages have passed.
-    pub fn run(&self) -> Result<Option<Stop>> {
+    pub(crate) fn run(&self) -> Result<Option<Stop>> {
         let began = Instant::now();
         // A stage overlooks a signal that comes after its last run.
         let interrupt = Interrupt::watch()?;

@@ -29,7 +29,7 @@ const POINTS_OF_LIGHT_SCENARIO: u64 = 30_000;
 const SCENARIOS: u32 = 6000;
 const HEAVY_SCENARIOS: u32 = 4000;
 
-pub struct Stage<'c> {
+pub(crate) struct Stage<'c> {
     /// The command of make that does the same.
     pub command: String,
     pub work: Work,
@@ -38,7 +38,7 @@ pub struct Stage<'c> {
 }
 
 #[derive(Clone)]
-pub enum Work {
+pub(crate) enum Work {
     Test(TestArguments),
     Hunt(StressArguments),
 }
@@ -47,7 +47,11 @@ pub enum Work {
 ///
 /// All simulations use the optimized build. The long ones need it, so the short ones get it for
 /// free. The stage on real threads uses the build that `make test` uses.
-pub fn of<'c>(course: &'c Course, part: &Part, common: &TestArguments) -> Result<Vec<Stage<'c>>> {
+pub(crate) fn of<'c>(
+    course: &'c Course,
+    part: &Part,
+    common: &TestArguments,
+) -> Result<Vec<Stage<'c>>> {
     let mut stages = vec![on_real_threads(course, part, common)];
     let common = &TestArguments { optimized: common.optimized.or(Some(true)), ..common.clone() };
     stages.extend(simulations(part, MANY_SEEDS, common));
@@ -73,14 +77,14 @@ pub fn of<'c>(course: &'c Course, part: &Part, common: &TestArguments) -> Result
 }
 
 impl Work {
-    pub fn arguments(&self) -> &TestArguments {
+    pub(crate) fn arguments(&self) -> &TestArguments {
         match self {
             Work::Test(arguments) => arguments,
             Work::Hunt(hunt) => &hunt.tests,
         }
     }
 
-    pub fn arguments_mut(&mut self) -> &mut TestArguments {
+    pub(crate) fn arguments_mut(&mut self) -> &mut TestArguments {
         match self {
             Work::Test(arguments) => arguments,
             Work::Hunt(hunt) => &mut hunt.tests,
@@ -96,12 +100,12 @@ impl Work {
 }
 
 impl Stage<'_> {
-    pub fn profile(&self) -> Profile {
+    pub(crate) fn profile(&self) -> Profile {
         Profile::of(self.work.arguments(), &self.tests)
     }
 
     /// Whether the stage simulates this seed of the part's tests.
-    pub fn plays(&self, part: &Part, seed: u64) -> bool {
+    pub(crate) fn plays(&self, part: &Part, seed: u64) -> bool {
         match &self.work {
             Work::Test(arguments) => {
                 let is_meant = |name: &String| {
@@ -142,7 +146,7 @@ fn simulations(part: &Part, most_seeds: u64, common: &TestArguments) -> Vec<(Str
 }
 
 /// Returns the command that continues the hunt where these stages end.
-pub fn further_search(stages: &[Stage]) -> Option<String> {
+pub(crate) fn further_search(stages: &[Stage]) -> Option<String> {
     let hunts = stages.iter().filter_map(|stage| match &stage.work {
         Work::Hunt(hunt) => Some(hunt),
         Work::Test(_) => None,
@@ -173,7 +177,11 @@ fn hunting(hunt: &Part, from: u32, count: u32, common: &TestArguments) -> (Strin
     (command, Work::Hunt(StressArguments { runs, ..StressArguments::hunt(tests, from) }))
 }
 
-pub fn simulating(selectors: Vec<String>, seeds: u64, common: &TestArguments) -> TestArguments {
+pub(crate) fn simulating(
+    selectors: Vec<String>,
+    seeds: u64,
+    common: &TestArguments,
+) -> TestArguments {
     let mut arguments = selecting(selectors, common);
     arguments.request.mode = Mode::Sim;
     arguments.request.seeds = seeds.to_string().parse().ok();

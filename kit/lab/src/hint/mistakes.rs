@@ -14,7 +14,7 @@ use textwrap::core::display_width;
 const LABEL_WIDTH: usize = 9;
 
 /// Explains the last failure of a test. `pages` contains the hints to which mistakes refer.
-pub fn explain(
+pub(crate) fn explain(
     findings: &[Finding],
     possibilities: &[Possibility],
     pages: &[Page],
@@ -44,13 +44,16 @@ fn about_cause(findings: &[Finding]) -> impl Iterator<Item = &Finding> {
 }
 
 /// Returns the ids of the mistakes that [`explain()`] lists.
-pub fn listed<'a>(findings: &'a [Finding], possibilities: &'a [Possibility]) -> Vec<&'a str> {
+pub(crate) fn listed<'a>(
+    findings: &'a [Finding],
+    possibilities: &'a [Possibility],
+) -> Vec<&'a str> {
     let found = about_cause(findings).flat_map(|finding| &finding.mistakes);
     found.chain(possibilities.iter().flat_map(|row| &row.mistakes)).copied().collect()
 }
 
 /// Returns the hints of a page that these mistakes cite.
-pub fn cited_on(page: &Page, ids: &[&str]) -> Vec<Hint> {
+pub(crate) fn cited_on(page: &Page, ids: &[&str]) -> Vec<Hint> {
     let mistakes = ids.iter().filter_map(|id| Catalogue::get().mistake(id));
     let of_page = mistakes.filter(|mistake| mistake.part == page.part);
     let numbers = Vec::from_iter(of_page.flat_map(|mistake| mistake.hints.iter().copied()));
@@ -58,7 +61,7 @@ pub fn cited_on(page: &Page, ids: &[&str]) -> Vec<Hint> {
 }
 
 /// Lists all mistakes of a part, for a test that has not failed.
-pub fn all(page: &Page, language: Language) -> String {
+pub(crate) fn all(page: &Page, language: Language) -> String {
     let heading = language.choose(
         "this test has no recorded failure; common mistakes in this part:",
         "这个测试没有失败记录；这一部分的常见错误：",

@@ -10,7 +10,7 @@ use explain::Language;
 use explain::catalogue::Catalogue;
 
 /// `test` is the test that fails, or about which the learner asks.
-pub fn hint(
+pub(crate) fn hint(
     part: &Part,
     number: usize,
     test: Option<&str>,

@@ -58,7 +58,7 @@ const MEASURED_PER_TRIAL: usize = 5;
 ///
 /// If the failure repeats an exchange, each trial ends as soon as it does so too. The result is
 /// then played in full, and counts only if it fails like the original.
-pub fn shrink(
+pub(crate) fn shrink(
     session: &Session,
     built: &BuildOutput,
     selected: &SelectedTest,

@@ -20,7 +20,11 @@ const MAX_SCENARIOS: u64 = 200;
 const SILENT_SCENARIOS: u64 = 20;
 
 /// Returns a warning about the first unsafe step, or nothing. `passed` are the hunt's seeds.
-pub fn warning(runner: &Runner, selected: &SelectedTest, passed: Range<u64>) -> io::Result<String> {
+pub(crate) fn warning(
+    runner: &Runner,
+    selected: &SelectedTest,
+    passed: Range<u64>,
+) -> io::Result<String> {
     if !unsafe_step::is_sought_in(selected.part) || runner.request.views != Views::Logged {
         return Ok(String::new());
     }

@@ -16,7 +16,7 @@ use trace::file::LONGEST_LINE;
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Follows the logs below this folder, one after the other.
-pub fn follow(kept: &Path, arguments: &LogArguments) -> io::Result<()> {
+pub(crate) fn follow(kept: &Path, arguments: &LogArguments) -> io::Result<()> {
     println!("waiting for a test: run {MAKE} test in another terminal (Ctrl-C stops)");
     let mut seen = SortedSet::new();
     loop {

@@ -18,7 +18,7 @@ const LAST_LINES: usize = 5;
 /// A folded loop names this many of its messages.
 const MESSAGES_NAMED: usize = 4;
 
-pub fn folded<'e>(entries: &[&'e Entry]) -> Vec<Cow<'e, Entry>> {
+pub(crate) fn folded<'e>(entries: &[&'e Entry]) -> Vec<Cow<'e, Entry>> {
     let has_clients = entries.iter().any(|entry| entry.topic == "client");
     let mut counts: BTreeMap<_, usize> = BTreeMap::new();
     let mut lines = Vec::new();

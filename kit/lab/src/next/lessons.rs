@@ -9,7 +9,7 @@ use course::{Course, Edition, MAKE, Part, PartKey, Solutions, edition, root};
 /// The debugging exercise whose bug is a race that the simulated graded tests find.
 const HIDDEN_RACE: u32 = 302;
 
-pub fn lessons(course: &Course, part: &Part) -> String {
+pub(crate) fn lessons(course: &Course, part: &Part) -> String {
     // A bare crate has neither the unit tests of the steps nor given threads.
     let is_guided = root().join(part.student_crate()).join("src/steps.rs").exists();
     let threads = lesson_on_threads(course, part, is_guided).map(|what| paragraph("also", &what));

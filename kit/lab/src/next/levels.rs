@@ -12,7 +12,7 @@ use crate::text::{padded, printable, short};
 use course::{Course, MAKE, Part, edition, root};
 
 #[derive(Clone, Copy, PartialEq)]
-pub enum Level {
+pub(crate) enum Level {
     Reached,
     Open,
     /// No step tests have run.
@@ -25,7 +25,7 @@ impl Level {
     }
 
     /// The level of steps in which nothing is open or fails.
-    pub fn of_steps(part: &Part, has_unit_tests: bool) -> Level {
+    pub(crate) fn of_steps(part: &Part, has_unit_tests: bool) -> Level {
         if has_unit_tests && !part.steps().is_empty() { Level::Reached } else { Level::Absent }
     }
 
@@ -39,7 +39,12 @@ impl Level {
 }
 
 /// Returns the line with the levels of a part.
-pub fn levels(part: &Part, steps: Level, look: Option<&Look>, progress: &Progress) -> String {
+pub(crate) fn levels(
+    part: &Part,
+    steps: Level,
+    look: Option<&Look>,
+    progress: &Progress,
+) -> String {
     let is_finished = progress.is_finished_now(part);
     let is_tested = look.map_or(is_finished, Look::has_passed);
     let steps = steps.mark();
@@ -91,7 +96,7 @@ pub(super) fn finding(label: &str, part: &Part, Finding { what, again, .. }: &Fi
 }
 
 /// Returns the levels of the parts that have passed `lab test`, and one command.
-pub fn after_test(course: &Course, looks: &[(&Part, &Look)]) -> String {
+pub(crate) fn after_test(course: &Course, looks: &[(&Part, &Look)]) -> String {
     let progress = Progress::kept();
     let open = open(root());
     let mut text = String::new();
@@ -128,13 +133,13 @@ fn open_task(task: &Task) -> String {
 }
 
 /// Returns the last line of a command that has nothing more to do in its part.
-pub fn what_is_left() -> String {
+pub(crate) fn what_is_left() -> String {
     let effect = say!("shows what is left to do", "显示还要做什么");
     line("next", &format!("{MAKE} next{}  {effect}", edition().setting()))
 }
 
 /// Returns the last line of a finish that was interrupted.
-pub fn rest_of_finish(part: &Part) -> String {
+pub(crate) fn rest_of_finish(part: &Part) -> String {
     let effect = say!("continues the finish", "继续 finish");
     line("next", &format!("{}  {effect}", command("finish", part)))
 }

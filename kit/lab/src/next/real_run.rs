@@ -7,7 +7,7 @@ use course::{Course, LabKind, MAKE, Part};
 
 /// A command that runs the learner's code with real processes.
 #[derive(Clone, Copy)]
-pub struct RealRun<'c> {
+pub(crate) struct RealRun<'c> {
     /// The command's target of make.
     pub target: &'static str,
     /// The part whose page has a session with the command.
@@ -16,7 +16,7 @@ pub struct RealRun<'c> {
 
 impl<'c> RealRun<'c> {
     /// Returns the command that runs the crate of this part, if there is one.
-    pub fn of(course: &'c Course, part: &'c Part) -> Option<RealRun<'c>> {
+    pub(crate) fn of(course: &'c Course, part: &'c Part) -> Option<RealRun<'c>> {
         if LabKind::of(&part.name) == Some(LabKind::Batch) {
             return Some(RealRun { target: "mapreduce", part });
         }
@@ -28,7 +28,7 @@ impl<'c> RealRun<'c> {
         Some(RealRun { target: "cluster", part: service_part(course)? })
     }
 
-    pub fn offer(self) -> String {
+    pub(crate) fn offer(self) -> String {
         let name = self.part.student_crate();
         let what = say!(
             "your {name} also runs outside the tests, in real processes",

@@ -14,7 +14,7 @@ use crate::text::{counted, padded, printable, short};
 use course::{Part, StepRow};
 
 /// Returns a bar, and the verdicts on the current step and the one before it.
-pub fn progress(position: &Position) -> String {
+pub(crate) fn progress(position: &Position) -> String {
     let Steps { part, all, verdicts } = &position.steps;
     let mut text = format!("{}  {}", part.name, part.title);
     if all.is_empty() {
@@ -50,7 +50,7 @@ pub fn progress(position: &Position) -> String {
     text
 }
 
-pub fn describe(steps: &Steps, number: usize) -> String {
+pub(crate) fn describe(steps: &Steps, number: usize) -> String {
     let Steps { part, all, verdicts } = steps;
     let page = Page::translated(part, language_of_user());
     let page = page.as_ref();
@@ -124,7 +124,7 @@ fn unchecked_before<'s>(steps: &'s Steps, number: usize) -> Vec<&'s StepRow> {
 }
 
 /// Describes the last steps of a part, if no test has judged them yet.
-pub fn left_over(Position { steps, need, .. }: &Position) -> String {
+pub(crate) fn left_over(Position { steps, need, .. }: &Position) -> String {
     let page = Page::translated(steps.part, language_of_user());
     let last = unchecked_before(steps, steps.all.len() + 1).into_iter();
     let last = last.filter(|step| step.tests.is_empty() || *need == Need::Tests);
@@ -132,7 +132,7 @@ pub fn left_over(Position { steps, need, .. }: &Position) -> String {
 }
 
 /// Describes the step that a failed graded test judges, if there is one.
-pub fn step_of_test(part: &Part, test: &str) -> String {
+pub(crate) fn step_of_test(part: &Part, test: &str) -> String {
     let Some(step) = judged_by(part, test) else { return String::new() };
     let page = Page::translated(part, language_of_user());
     let headline = headline(part, step.number, page.as_ref());
@@ -147,7 +147,7 @@ pub fn step_of_test(part: &Part, test: &str) -> String {
 
 /// Lists the places of tasks. If only comments are left, it quotes them, because the compiler does
 /// not miss anything there.
-pub fn tasks(tasks: &[Task]) -> String {
+pub(crate) fn tasks(tasks: &[Task]) -> String {
     let has_only_comments = tasks.iter().all(|task| task.is_comment);
     let mut text = String::new();
     for task in tasks {
@@ -170,7 +170,7 @@ pub fn tasks(tasks: &[Task]) -> String {
 }
 
 /// Returns the diagnosis of a step test. A learner who sees it is offered the hints anyway.
-pub fn describe_failure(part: &Part, number: usize, failure: &UnitFailure) -> String {
+pub(crate) fn describe_failure(part: &Part, number: usize, failure: &UnitFailure) -> String {
     let diagnosis = Diagnosis { next: None, ..failed_step::diagnose(&part.name, number, failure) };
     diagnosis.draw(Colors::for_stdout(), terminal::screen_up_to(100))
 }

@@ -26,7 +26,7 @@ const GIVEN_APPS: [&str; 2] = ["index", "wc"];
 const LARGE_INPUT_BYTES: u64 = 2_000_000;
 
 /// Replaces this process with the coordinator of a job. Each job gets a new folder.
-pub fn mapreduce(job: JobArguments) -> Result<Exit> {
+pub(crate) fn mapreduce(job: JobArguments) -> Result<Exit> {
     if !course::student_crates().contains(&"mr") {
         return Err(Error::usage("this course has no part on MapReduce"));
     }

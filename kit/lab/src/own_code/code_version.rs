@@ -10,7 +10,7 @@ use std::process::{Command, Stdio};
 /// Returns a hash of all sources of a workspace. Two trees with the same hash contain the same
 /// code. A different release of Rust may compute a different hash, but it may also change what a
 /// seed does.
-pub fn hash(workspace: &Path) -> io::Result<String> {
+pub(crate) fn hash(workspace: &Path) -> io::Result<String> {
     let mut sources = BTreeMap::new();
     read(workspace, Path::new(""), &mut sources)?;
     let mut hasher = DefaultHasher::new();
@@ -41,14 +41,14 @@ fn read(workspace: &Path, path: &Path, sources: &mut BTreeMap<String, Vec<u8>>) 
 }
 
 /// Returns the commit, as `1a2b3c4` or `1a2b3c4 and changes`. Returns `None` without Git.
-pub fn commit(workspace: &Path) -> Option<String> {
+pub(crate) fn commit(workspace: &Path) -> Option<String> {
     let commit = git(workspace, &["rev-parse", "--short", "HEAD"])?;
     let has_changes = has_changes(workspace, &["*.rs", "*.toml", "*.lock"])?;
     Some(if has_changes { format!("{commit} and changes") } else { commit })
 }
 
 /// Whether these paths differ from the last commit. Returns `None` without Git.
-pub fn has_changes(workspace: &Path, paths: &[&str]) -> Option<bool> {
+pub(crate) fn has_changes(workspace: &Path, paths: &[&str]) -> Option<bool> {
     let changes = git(workspace, &[&["status", "--porcelain", "--"], paths].concat())?;
     Some(!changes.is_empty())
 }

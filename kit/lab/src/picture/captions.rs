@@ -8,7 +8,7 @@ use std::path::Path;
 const TRANSLATIONS: &str = include_str!("captions.txt");
 
 /// Returns the comments above the first step of a file, and then those of each step.
-pub fn of(file: &Path, language: Language) -> Vec<String> {
+pub(crate) fn of(file: &Path, language: Language) -> Vec<String> {
     let comments = scenario::comments(&fs::read(file).unwrap_or_default());
     let translated = |comment: String| {
         let pair = translations().find(|(english, _)| *english == comment);

@@ -20,7 +20,7 @@ use trace::EventKind;
 use trace::file::{self, Trace};
 
 /// What follows a broken rule.
-pub enum Sequel {
+pub(crate) enum Sequel {
     /// The events up to the harm, and the failure that it is.
     Harm(Box<Trace>, Box<Run>),
     NoHarm,
@@ -29,7 +29,7 @@ pub enum Sequel {
 }
 
 /// Whether this run is of a current scenario, and may have ended before any harm.
-pub fn can_play_on(origin: &Origin, run: &Run) -> bool {
+pub(crate) fn can_play_on(origin: &Origin, run: &Run) -> bool {
     let is_early = || {
         let cause = run.failure_cause();
         cause.is_panic() || CauseId::from_id(&cause.id).is_some_and(CauseId::is_rule_on_messages)
@@ -40,7 +40,7 @@ pub fn can_play_on(origin: &Origin, run: &Run) -> bool {
 }
 
 /// Simulates the failed run in `folder` again. `failed` are its events.
-pub fn play_on(
+pub(crate) fn play_on(
     course: &Course,
     origin: &Origin,
     folder: &Path,
@@ -81,7 +81,7 @@ pub fn play_on(
     })
 }
 
-pub fn time_of_failure(run: &Run) -> Duration {
+pub(crate) fn time_of_failure(run: &Run) -> Duration {
     Duration::from_secs_f64(run.failed_at.as_ref().map_or(0.0, |failed| failed.seconds))
 }
 

@@ -16,7 +16,7 @@ use viewer::Picture;
 const WIDTH: usize = 80;
 
 /// `diagnosis` is `None` if the run has passed. Returns what the page says instead.
-pub fn complete(
+pub(crate) fn complete(
     course: &Course,
     picture: &mut Picture,
     origin: &Origin,

@@ -13,11 +13,11 @@ use std::env;
 
 /// The watch sets this variable for the program behind a key. A key means the step that the watch
 /// has shown last, so it never waits for a compiler.
-pub const KEY_OF_WATCH: &str = "LAB_KEY_OF_WATCH";
+pub(crate) const KEY_OF_WATCH: &str = "LAB_KEY_OF_WATCH";
 
 /// Returns `None` after the last step. This compiles only outside the watch, and only if the code
 /// or a test's result has changed since the step was last found.
-pub fn current_step(course: &Course, part: &Part) -> Result<Option<CurrentStep>> {
+pub(crate) fn current_step(course: &Course, part: &Part) -> Result<Option<CurrentStep>> {
     let progress = Progress::kept();
     let is_key = env::var_os(KEY_OF_WATCH).is_some();
     match progress.sighting_of(part).cloned() {
@@ -38,7 +38,7 @@ pub fn current_step(course: &Course, part: &Part) -> Result<Option<CurrentStep>>
 
 /// Returns the first unit test that fails in a step, which need not be the current one. This
 /// compiles only if the step has no open tasks, and its verdict on this code is not known.
-pub fn failure_in_step(part: &Part, number: usize) -> Result<Option<UnitFailure>> {
+pub(crate) fn failure_in_step(part: &Part, number: usize) -> Result<Option<UnitFailure>> {
     let progress = Progress::kept();
     if let Some(seen) = progress.sighting_of(part).filter(|it| it.code == Some(code_of(part))) {
         let Some(current) = &seen.step else { return Ok(None) };
@@ -71,7 +71,7 @@ pub fn failure_in_step(part: &Part, number: usize) -> Result<Option<UnitFailure>
 
 impl Position<'_> {
     /// Stores the step for hints and answers. `code` identifies the code in which it was found.
-    pub fn remember(&self, code: String) -> Result<()> {
+    pub(crate) fn remember(&self, code: String) -> Result<()> {
         let sighting = Sighting { code: Some(code), step: self.current_step() };
         Progress::set_sighting(&kept_runs::folder()?, self.part, sighting);
         Ok(())

@@ -9,7 +9,7 @@ const GIVEN_RULE: &str = "impl State { fn next_message() {} }";
 const GIVEN_THREADS: &str = "impl Raft { fn wake() {} fn wait_for_work() {} }";
 
 /// Returns a warning that a step's text and its answer may name functions that no longer exist.
-pub fn note_on_own_threads(part: &Part, language: Language) -> Option<&'static str> {
+pub(crate) fn note_on_own_threads(part: &Part, language: Language) -> Option<&'static str> {
     let note = language.choose(
         "The steps and their answers assume the given threads, which you have changed. \
          docs/your-own-threads.md lists what your own threads must do.",

@@ -8,13 +8,13 @@ use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::Once;
 
-pub const FILE: &str = "progress.txt";
+pub(crate) const FILE: &str = "progress.txt";
 
 const FORMAT: &str = "raftlab progress 1";
 const COMMENT: &str = "# The watch writes this file. Commit it. It never affects a grade.";
 
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct Tracked {
+pub(crate) struct Tracked {
     done: BTreeSet<String>,
     /// The part that the learner has chosen last, apart from those on request.
     pub at: Option<String>,
@@ -27,13 +27,13 @@ fn file(folder: &Path) -> PathBuf {
     if is_in_tree() { root().join(FILE) } else { folder.join(FILE) }
 }
 
-pub fn is_in_tree() -> bool {
+pub(crate) fn is_in_tree() -> bool {
     !root().join("staff").is_dir()
 }
 
 impl Tracked {
     /// Returns `None` if there is no file.
-    pub fn read(folder: &Path) -> Option<Tracked> {
+    pub(crate) fn read(folder: &Path) -> Option<Tracked> {
         let bytes = fs::read(file(folder)).ok()?;
         Some(Tracked::parse(&scenario::decode(&bytes)))
     }
@@ -62,7 +62,7 @@ impl Tracked {
     }
 
     /// Writes the file only if its meaning changes.
-    pub fn write(&self, folder: &Path) {
+    pub(crate) fn write(&self, folder: &Path) {
         let file = file(folder);
         if Tracked::read(folder).unwrap_or_default() != *self
             && let Err(error) = self.replace(&file)
@@ -89,15 +89,15 @@ impl Tracked {
         written.inspect_err(|_| _ = fs::remove_file(&unfinished))
     }
 
-    pub fn is_detour(&self, part: &Part) -> bool {
+    pub(crate) fn is_detour(&self, part: &Part) -> bool {
         self.detour.as_ref() == Some(&part.name)
     }
 
-    pub fn is_done(&self, part: &Part) -> bool {
+    pub(crate) fn is_done(&self, part: &Part) -> bool {
         self.done.contains(&part.name)
     }
 
-    pub fn set_done(&mut self, part: &str, is_done: bool) {
+    pub(crate) fn set_done(&mut self, part: &str, is_done: bool) {
         if is_done {
             self.done.insert(part.to_owned());
         } else {

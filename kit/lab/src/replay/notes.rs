@@ -12,7 +12,7 @@ use course::{MAKE, Run, RunVerdict};
 use std::env::consts::ARCH;
 
 /// Returns the details of a failure with these notes, and then its diagnosis.
-pub fn whole_report(inquiry: &Inquiry, run: &mut Run, notes: Vec<Section>) -> String {
+pub(crate) fn whole_report(inquiry: &Inquiry, run: &mut Run, notes: Vec<Section>) -> String {
     // The build for a debugger is too slow for a search.
     let step = match inquiry.built.profile {
         Profile::Debugger => None,
@@ -30,7 +30,7 @@ pub fn whole_report(inquiry: &Inquiry, run: &mut Run, notes: Vec<Section>) -> St
 
 /// Says how the kit and the processor that wrote a record differ from these. Either may be the
 /// reason why a replay goes another way.
-pub fn origin_lines(kit: &str, processor: Option<&str>) -> Vec<Section> {
+pub(crate) fn origin_lines(kit: &str, processor: Option<&str>) -> Vec<Section> {
     let mut notes = Vec::new();
     let ours = course::version();
     if kit != ours {
@@ -46,14 +46,14 @@ pub fn origin_lines(kit: &str, processor: Option<&str>) -> Vec<Section> {
 }
 
 /// Says how a run failed before, if it did, now that it passes.
-pub fn earlier_failure_note(test: &str, before: &Run) -> Option<Section> {
+pub(crate) fn earlier_failure_note(test: &str, before: &Run) -> Option<Section> {
     let failure = before.in_brief();
     let text = format!("this run passes now, but failed before ({failure}); to try other seeds:");
     let note = Section::new(text).with_text_to_copy(format!("{MAKE} sim TEST={test}"));
     before.is_reported().then_some(note)
 }
 
-pub fn dropped_choices_note() -> Section {
+pub(crate) fn dropped_choices_note() -> Section {
     Section::new(
         "your code passes with the order of threads that was recorded earlier for this seed, but \
          fails with the order that the seed produces now",
@@ -61,7 +61,7 @@ pub fn dropped_choices_note() -> Section {
 }
 
 /// Says when the run ended, whether it behaved like the previous run, and where the log is.
-pub fn final_summary(run: &Run, earlier: Option<u64>) -> Vec<Section> {
+pub(crate) fn final_summary(run: &Run, earlier: Option<u64>) -> Vec<Section> {
     let mut notes = Vec::new();
     if let (Some(after), RunVerdict::Pass) = (run.simulated.as_ref().and_then(after), run.verdict) {
         notes.push(Section::new(format!("it passed after {after}")));
@@ -87,7 +87,7 @@ pub fn final_summary(run: &Run, earlier: Option<u64>) -> Vec<Section> {
 }
 
 /// Names the log of a run that has passed. The report of a failure names all its files.
-pub fn log_note(run: &Run) -> Option<Section> {
+pub(crate) fn log_note(run: &Run) -> Option<Section> {
     let folder = run.files.as_ref().filter(|_| run.verdict == RunVerdict::Pass)?;
     Some(Section::new(format!("the log is in {}", short(&folder.join(LOG_FILE)).display())))
 }

@@ -28,7 +28,7 @@ struct Replay<'r> {
     header: RecordHeader,
 }
 
-pub fn replay(course: &Course, given: &TestArguments, record: &Path) -> Result<Exit> {
+pub(crate) fn replay(course: &Course, given: &TestArguments, record: &Path) -> Result<Exit> {
     let (arguments, header) = arguments_for(course, given, record)?;
     let json = open_json(arguments.json.as_deref())?;
     let session = Session::begin(&arguments, select(course, &arguments.selectors)?)?;
@@ -44,7 +44,11 @@ pub fn replay(course: &Course, given: &TestArguments, record: &Path) -> Result<E
 }
 
 /// Replays a record without a report, and returns the folder with its whole log.
-pub fn replay_and_keep(course: &Course, given: &TestArguments, record: &Path) -> Result<PathBuf> {
+pub(crate) fn replay_and_keep(
+    course: &Course,
+    given: &TestArguments,
+    record: &Path,
+) -> Result<PathBuf> {
     let (arguments, header) = arguments_for(course, given, record)?;
     let session = Session::begin(&arguments, select(course, &arguments.selectors)?)?;
     let built = session.build(session.profile())?;

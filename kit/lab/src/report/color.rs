@@ -7,7 +7,7 @@ use std::fmt::Display;
 use std::io::{IsTerminal, stdout};
 
 #[derive(Debug, Clone, Copy)]
-pub struct Colors {
+pub(crate) struct Colors {
     is_enabled: bool,
 }
 
@@ -16,29 +16,29 @@ const RED: u8 = 31;
 const YELLOW: u8 = 33;
 
 impl Colors {
-    pub fn plain() -> Colors {
+    pub(crate) fn plain() -> Colors {
         Colors { is_enabled: false }
     }
 
     /// Uses colours if [`use_colors`] allows them.
-    pub fn for_stdout() -> Colors {
+    pub(crate) fn for_stdout() -> Colors {
         Colors { is_enabled: use_colors() }
     }
 
-    pub fn is_enabled(self) -> bool {
+    pub(crate) fn is_enabled(self) -> bool {
         self.is_enabled
     }
 
-    pub fn word(self, run: &Run) -> String {
+    pub(crate) fn word(self, run: &Run) -> String {
         self.paint(run.verdict, run.word())
     }
 
     /// The word for a result in which nothing has failed, but something has not run.
-    pub fn unfinished(self) -> String {
+    pub(crate) fn unfinished(self) -> String {
         self.paint(RunVerdict::Stopped, "UNFINISHED")
     }
 
-    pub fn paint(self, verdict: RunVerdict, text: impl Display) -> String {
+    pub(crate) fn paint(self, verdict: RunVerdict, text: impl Display) -> String {
         let color = match verdict {
             RunVerdict::Pass => GREEN,
             RunVerdict::Busy | RunVerdict::Undecided | RunVerdict::Stopped => YELLOW,
@@ -53,7 +53,7 @@ impl Colors {
 
 /// Whether to print colours. `NO_COLOR` turns them off, and otherwise `CLICOLOR_FORCE` turns them
 /// on. If neither is set, they are on if standard output is a terminal that supports them.
-pub fn use_colors() -> bool {
+pub(crate) fn use_colors() -> bool {
     let is_set = |name| env::var_os(name).is_some_and(|value| !value.is_empty() && value != "0");
     let unwanted = env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
     !unwanted && (is_set("CLICOLOR_FORCE") || stdout().is_terminal() && enable_escape_codes())

@@ -34,7 +34,7 @@ thread_local! {
 }
 
 #[derive(Debug)]
-pub struct Console {
+pub(crate) struct Console {
     pub colors: Colors,
     live: Option<LiveDisplay>,
     last_progress: Instant,
@@ -56,17 +56,17 @@ struct LiveDisplay {
 impl Console {
     /// Opens a console on the standard streams. It has a live display if standard output and
     /// standard error are terminals.
-    pub fn open() -> Console {
+    pub(crate) fn open() -> Console {
         Console { live: Status::is_live().then(LiveDisplay::new), ..Console::open_plain() }
     }
 
     /// With an outlook, the progress is that of the whole finish.
-    pub fn within(self, outlook: Option<Outlook>) -> Console {
+    pub(crate) fn within(self, outlook: Option<Outlook>) -> Console {
         Console { stage: outlook.map(|outlook| (outlook, Instant::now())), ..self }
     }
 
     /// Opens a console without a live display.
-    pub fn open_plain() -> Console {
+    pub(crate) fn open_plain() -> Console {
         Console {
             colors: Colors::for_stdout(),
             live: None,
@@ -78,7 +78,7 @@ impl Console {
 
     /// Prints text above the live display. Errors are ignored, because the reader may have closed
     /// the pipe (`lab ... | head`). The exit code still reports the result.
-    pub fn print(&self, text: &str) {
+    pub(crate) fn print(&self, text: &str) {
         Status::suspend(|| {
             let mut stdout = stdout().lock();
             let _ = stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush());
@@ -86,7 +86,7 @@ impl Console {
     }
 
     /// Shows what the runs of `lab test` do.
-    pub fn show(&mut self, event: RunEvent, results: &Results) {
+    pub(crate) fn show(&mut self, event: RunEvent, results: &Results) {
         match event {
             RunEvent::Started(job) => self.show_running(job, results),
             RunEvent::Replaying(job, run) => {
@@ -167,7 +167,7 @@ impl Console {
 
     /// Shows progress on the live line, or else prints a line from time to time. `of` is the total,
     /// if it is known.
-    pub fn progress(&mut self, done: u64, of: Option<u64>, text: impl FnOnce() -> String) {
+    pub(crate) fn progress(&mut self, done: u64, of: Option<u64>, text: impl FnOnce() -> String) {
         if let (Some((outlook, began)), Some(of)) = (self.stage, of) {
             let share = (done as f64 / of.max(1) as f64).min(1.0);
             let (done, of, text) = outlook::progress(&outlook, began.elapsed(), share);
@@ -188,7 +188,7 @@ impl Console {
         }
     }
 
-    pub fn close_live_display(&mut self) {
+    pub(crate) fn close_live_display(&mut self) {
         self.live = None;
     }
 }

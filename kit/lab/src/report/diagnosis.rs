@@ -7,8 +7,8 @@ mod source;
 #[cfg(test)]
 mod tests;
 
-pub use draw::{command_line, draw_sections};
-pub use source::SourceLine;
+pub(crate) use draw::{command_line, draw_sections};
+pub(crate) use source::SourceLine;
 
 use crate::text::printable_up_to;
 use serde::{Deserialize, Serialize};
@@ -19,7 +19,7 @@ const MAX_HARM_CHARACTERS: usize = 170;
 
 /// Each list begins with its most important item. A small screen shows only the first ones.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
-pub struct Diagnosis {
+pub(crate) struct Diagnosis {
     /// A warning changes no verdict. Everything else is an error.
     pub is_warning: bool,
     /// The best-supported cause, or else what went wrong.
@@ -46,7 +46,7 @@ pub struct Diagnosis {
 
 /// A line of the learner's code.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct Quote {
+pub(crate) struct Quote {
     pub line: SourceLine,
     pub reason: Reason,
     /// What happened at this line, in a few words. It may be empty.
@@ -57,7 +57,7 @@ pub struct Quote {
 
 /// Why a line is quoted. The strongest reason comes first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Reason {
+pub(crate) enum Reason {
     /// The kit has observed that the failure needs this line.
     Cause,
     Guess,
@@ -67,7 +67,7 @@ pub enum Reason {
 
 /// The labels of remarks, in the order in which their groups are printed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Label {
+pub(crate) enum Label {
     Harm,
     Yours,
     Expected,
@@ -77,14 +77,14 @@ pub enum Label {
 
 /// A sentence, and the rows that belong to it.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
-pub struct Section {
+pub(crate) struct Section {
     pub heading: String,
     pub moment: Option<Moment>,
     pub rows: Vec<Row>,
 }
 
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
-pub struct Row {
+pub(crate) struct Row {
     /// What stands to the left of the text, such as its time.
     pub margin: String,
     pub text: String,
@@ -96,27 +96,27 @@ pub struct Row {
 }
 
 impl Diagnosis {
-    pub fn new(headline: impl Into<String>) -> Diagnosis {
+    pub(crate) fn new(headline: impl Into<String>) -> Diagnosis {
         Diagnosis { headline: headline.into(), ..Diagnosis::default() }
     }
 
     /// Makes a cause the headline. The earlier headline becomes its harm.
-    pub fn lead_with(&mut self, cause: String) {
+    pub(crate) fn lead_with(&mut self, cause: String) {
         let harm = std::mem::replace(&mut self.headline, cause);
         self.harm = Some(printable_up_to(&harm, MAX_HARM_CHARACTERS).into_owned());
     }
 
-    pub fn remark(&mut self, label: Label, text: impl Into<String>) {
+    pub(crate) fn remark(&mut self, label: Label, text: impl Into<String>) {
         self.remarks.push(vec![(label, text.into())]);
     }
 
     /// Quotes the line at `file:line`, unless it is quoted already or is not the learner's.
-    pub fn quote(&mut self, place: &str, reason: Reason, text: impl Into<String>) {
+    pub(crate) fn quote(&mut self, place: &str, reason: Reason, text: impl Into<String>) {
         self.quote_at(Moment::Failure, place, reason, text);
     }
 
     /// Quotes a line that ran before the failure.
-    pub fn quote_at(
+    pub(crate) fn quote_at(
         &mut self,
         moment: Moment,
         place: &str,
@@ -130,29 +130,32 @@ impl Diagnosis {
     }
 
     /// Whether the kit has observed that the failure needs a quoted line.
-    pub fn has_cause(&self) -> bool {
+    pub(crate) fn has_cause(&self) -> bool {
         self.quotes.iter().any(|quote| quote.reason == Reason::Cause)
     }
 
     /// Whether a quoted line is a cause, or at least a guess.
-    pub fn has_suspect(&self) -> bool {
+    pub(crate) fn has_suspect(&self) -> bool {
         self.quotes.iter().any(|quote| quote.reason != Reason::Harm)
     }
 }
 
 impl Section {
-    pub fn new(heading: impl Into<String>) -> Section {
+    pub(crate) fn new(heading: impl Into<String>) -> Section {
         Section { heading: heading.into(), ..Section::default() }
     }
 
     /// Adds a row that matters less than the earlier ones.
-    pub fn add(&mut self, margin: impl Into<String>, text: impl Into<String>) {
+    pub(crate) fn add(&mut self, margin: impl Into<String>, text: impl Into<String>) {
         let rank = self.rows.len();
         self.rows.push(Row { margin: margin.into(), text: text.into(), rank, ..Row::default() });
     }
 
     /// Adds a row for each line, with that line's indentation.
-    pub fn with_lines<T: AsRef<str>>(mut self, lines: impl IntoIterator<Item = T>) -> Section {
+    pub(crate) fn with_lines<T: AsRef<str>>(
+        mut self,
+        lines: impl IntoIterator<Item = T>,
+    ) -> Section {
         for line in lines {
             let line = line.as_ref();
             let text = line.trim_start();
@@ -161,7 +164,7 @@ impl Section {
         self
     }
 
-    pub fn with_text_to_copy(mut self, text: String) -> Section {
+    pub(crate) fn with_text_to_copy(mut self, text: String) -> Section {
         self.rows.push(Row { text, is_to_copy: true, ..Row::default() });
         self
     }

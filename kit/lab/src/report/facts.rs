@@ -19,13 +19,13 @@ fn runs<'r>(results: &'r Results) -> impl Iterator<Item = &'r Run> {
 }
 
 /// Returns the facts that any run lacked, each once.
-pub fn missing_facts<'r>(results: &'r Results) -> Vec<&'r MissingFact> {
+pub(crate) fn missing_facts<'r>(results: &'r Results) -> Vec<&'r MissingFact> {
     runs(results).flat_map(Run::missing_facts).collect::<SortedSet<_>>().into_iter().collect()
 }
 
 /// Returns the functions to paste if a run has failed for lack of facts. Otherwise, warns of the
 /// invariants that were skipped.
-pub fn describe_missing(results: &Results) -> String {
+pub(crate) fn describe_missing(results: &Results) -> String {
     let missing = missing_facts(results);
     let is_task = runs(results).any(|run| run.failure_cause().is(CauseId::MissingFacts));
     let rpcs: SortedSet<&str> = missing.iter().filter_map(|fact| fact.rpc()).collect();

@@ -10,7 +10,7 @@ use course::{MAKE, edition};
 const MAX_CHARACTERS: usize = 300;
 
 /// Diagnoses a test of a step.
-pub fn diagnose(part: &str, number: usize, failure: &UnitFailure) -> Diagnosis {
+pub(crate) fn diagnose(part: &str, number: usize, failure: &UnitFailure) -> Diagnosis {
     let StepMessage { place, panicked_at, situation, causes, lines, yours, expected, harm } =
         failure.message();
     let claim = failure.claim();
@@ -48,7 +48,7 @@ pub fn diagnose(part: &str, number: usize, failure: &UnitFailure) -> Diagnosis {
 
 /// Adds a step test to the diagnosis of a run. Its message is short and exact, so only an observed
 /// cause matters more.
-pub fn add_to(diagnosis: &mut Diagnosis, step: &FailedStep) {
+pub(crate) fn add_to(diagnosis: &mut Diagnosis, step: &FailedStep) {
     let FailedStep { part, number, failure, later } = step;
     let StepMessage { situation, yours, expected, .. } = failure.message();
     let failed = fails(part, *number);
@@ -72,7 +72,7 @@ pub fn add_to(diagnosis: &mut Diagnosis, step: &FailedStep) {
 }
 
 /// Says why a test of a step has no result.
-pub fn stopped(part: &str, number: usize, failure: &UnitFailure) -> String {
+pub(crate) fn stopped(part: &str, number: usize, failure: &UnitFailure) -> String {
     let seconds = REAL_TIME.as_secs();
     let why = match failure.stop {
         Some(Stop::BusyMachine) => say!(
@@ -99,7 +99,7 @@ fn fails(part: &str, number: usize) -> String {
 }
 
 /// Returns the command that runs the tests of the step.
-pub fn command(number: usize, failure: &UnitFailure) -> String {
+pub(crate) fn command(number: usize, failure: &UnitFailure) -> String {
     let step = format!("step_{number}_");
     let name = failure.test.trim_start_matches("steps::");
     let module = name.split(&step).next().unwrap_or_default();

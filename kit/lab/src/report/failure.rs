@@ -21,14 +21,14 @@ use std::path::Path;
 mod cause;
 mod details;
 mod explanation;
-pub mod own_protocol;
+pub(crate) mod own_protocol;
 mod race;
 mod scene;
 #[cfg(test)]
 mod tests;
 mod threads;
 
-pub use cause::{add_wrong_step, rest_of_message};
+pub(crate) use cause::{add_wrong_step, rest_of_message};
 
 /// The maximum width of the heading. On a wider line, the seed at its end would be easy to miss.
 const MAX_HEADING_WIDTH: usize = 100;
@@ -38,7 +38,7 @@ const SCREEN_OF_GRADE: Screen = Screen { width: 4000, height: 60, wraps_at: None
 
 /// A run that did not pass, with the other tests that failed for the same reason.
 #[derive(Debug, Clone, Copy)]
-pub struct Failure<'f> {
+pub(crate) struct Failure<'f> {
     pub selected: &'f SelectedTest<'f>,
     pub run: &'f Run,
     /// The names of the other tests that failed for the same reason.
@@ -47,19 +47,19 @@ pub struct Failure<'f> {
     pub step: Option<&'f FailedStep>,
 }
 
-pub struct Report {
+pub(crate) struct Report {
     pub diagnosis: Diagnosis,
     pub details: Vec<Section>,
 }
 
 impl<'f> Failure<'f> {
-    pub fn new(selected: &'f SelectedTest<'f>, run: &'f Run) -> Failure<'f> {
+    pub(crate) fn new(selected: &'f SelectedTest<'f>, run: &'f Run) -> Failure<'f> {
         Failure { selected, run, also: &[], step: None }
     }
 
     /// Explains the failure, and adds the whole report to the run's files. `width` is that of the
     /// screen, on which no command may wrap.
-    pub fn report(&self, width: usize) -> Report {
+    pub(crate) fn report(&self, width: usize) -> Report {
         let explanation = Explanation::of(self.run);
         let mut diagnosis = cause::diagnose(&explanation, self.step);
         self.add_context(&mut diagnosis);
@@ -82,7 +82,7 @@ impl<'f> Failure<'f> {
     }
 
     /// Returns the heading, and as much of the diagnosis as fits below it.
-    pub fn screen(&self, diagnosis: &Diagnosis, colors: Colors, screen: Screen) -> String {
+    pub(crate) fn screen(&self, diagnosis: &Diagnosis, colors: Colors, screen: Screen) -> String {
         let heading = self.heading(colors, screen.width);
         let rest = screen.above(&heading);
         heading + &diagnosis.draw(colors, rest)
@@ -90,7 +90,7 @@ impl<'f> Failure<'f> {
 
     /// Returns the diagnosis for a grade. It lacks the seed, the files and the commands, which
     /// belong to the grader's machine, and the events, which list a test's steps.
-    pub fn report_for_grade(&self) -> String {
+    pub(crate) fn report_for_grade(&self) -> String {
         let mut explanation =
             Explanation { scene: None, is_for_grade: true, ..Explanation::of(self.run) };
         // These rows would retell the steps of a scenario, which are as secret as its seed.
@@ -110,7 +110,7 @@ impl<'f> Failure<'f> {
 
     /// Returns the line `FAIL  rejoin_2b  Test (2B): ...`, with the seed or `real threads` at its
     /// end. It leaves out the title if that would take their room.
-    pub fn heading(&self, colors: Colors, width: usize) -> String {
+    pub(crate) fn heading(&self, colors: Colors, width: usize) -> String {
         let SelectedTest { part, test } = self.selected;
         let which = match &self.run.simulated {
             // The seed alone does not repeat such a run.
@@ -186,7 +186,7 @@ impl<'f> Failure<'f> {
 }
 
 /// Diagnoses a run whose code is not at hand, so that no line of it can be named.
-pub fn diagnose_without_code(run: &Run) -> Diagnosis {
+pub(crate) fn diagnose_without_code(run: &Run) -> Diagnosis {
     let mut run = run.clone();
     if let Some(failed_at) = &mut run.failed_at {
         failed_at.waiting.rows.clear();

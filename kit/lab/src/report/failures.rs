@@ -32,21 +32,21 @@ fn kinds<'r, 'c>(tests: &'r [TestResults<'c>]) -> Vec<Vec<Reported<'r, 'c>>> {
 }
 
 /// Returns the failure of these tests that is reported in full.
-pub fn first<'r>(tests: &'r [TestResults]) -> Option<&'r Run> {
+pub(crate) fn first<'r>(tests: &'r [TestResults]) -> Option<&'r Run> {
     first_with_test(tests).map(|(_, run)| run)
 }
 
-pub fn first_with_test<'r, 'c>(tests: &'r [TestResults<'c>]) -> Option<Reported<'r, 'c>> {
+pub(crate) fn first_with_test<'r, 'c>(tests: &'r [TestResults<'c>]) -> Option<Reported<'r, 'c>> {
     kinds(tests).first().map(|kind| shown(kind))
 }
 
 /// Returns the other tests that have failed like the first failure.
-pub fn tests_like_first<'r>(tests: &'r [TestResults]) -> Vec<&'r str> {
+pub(crate) fn tests_like_first<'r>(tests: &'r [TestResults]) -> Vec<&'r str> {
     kinds(tests).first().map(|kind| other_tests(kind)).unwrap_or_default()
 }
 
 /// Describes every kind of failure but the first, from the last one on.
-pub fn others(tests: &[TestResults], colors: Colors, screen: Screen) -> String {
+pub(crate) fn others(tests: &[TestResults], colors: Colors, screen: Screen) -> String {
     let mut text = String::new();
     for (place, kind) in kinds(tests).iter().enumerate().skip(1).rev() {
         let (selected, run) = shown(kind);
@@ -69,7 +69,7 @@ pub fn others(tests: &[TestResults], colors: Colors, screen: Screen) -> String {
     text
 }
 
-pub fn note_on_others(tests: &[TestResults]) -> Option<String> {
+pub(crate) fn note_on_others(tests: &[TestResults]) -> Option<String> {
     let count = kinds(tests).len().checked_sub(1).filter(|count| *count > 0)?;
     let kinds = counted(count, "other kind");
     Some(say!("scroll up for {kinds} of failure", "向上滚动可以看到另外 {count} 类失败"))

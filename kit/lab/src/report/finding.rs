@@ -6,7 +6,7 @@ use explain::{Detail, Finding, Kind, Language};
 use viewer::diagnosis::Moment;
 
 /// Returns a finding with its rows. Most places in those rows are guesses, which each row says.
-pub fn section(finding: &Finding, language: Language) -> Section {
+pub(crate) fn section(finding: &Finding, language: Language) -> Section {
     let mut heading = seen(finding, language);
     if finding.kind == Kind::Story && heading.starts_with(language.choose("of ", "")) {
         heading = format!("{}{heading}", language.choose("the story ", "经过："));
@@ -27,7 +27,7 @@ pub fn section(finding: &Finding, language: Language) -> Section {
 }
 
 /// Returns a detail with the words that let it stand without its label.
-pub fn sentence(detail: &Detail, language: Language) -> String {
+pub(crate) fn sentence(detail: &Detail, language: Language) -> String {
     let opening = match detail.label.id {
         "label-handling" => language.choose("it handled ", "它处理了 "),
         "label-longest" => language.choose("the longest wait was ", "最长的等待是 "),
@@ -51,11 +51,11 @@ pub fn sentence(detail: &Detail, language: Language) -> String {
 }
 
 /// Whether a detail belongs to the guesses at the faulty lines.
-pub fn is_look_at(detail: &Detail) -> bool {
+pub(crate) fn is_look_at(detail: &Detail) -> bool {
     detail.label.id == "label-look-at"
 }
 
 /// Whether a detail says how a transition changed a variable.
-pub fn is_change(detail: &Detail) -> bool {
+pub(crate) fn is_change(detail: &Detail) -> bool {
     detail.label.id == "label-changed" && detail.text.id != "lines-guessed"
 }

@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 const FORMAT_VERSION: u32 = 1;
 
 #[derive(Debug, Serialize)]
-pub struct TestReportJson<'r> {
+pub(crate) struct TestReportJson<'r> {
     version: u32,
     kit_version: String,
     exit_code: u8,
@@ -96,7 +96,7 @@ struct FailureGroupJson<'r> {
 
 impl<'r> TestReportJson<'r> {
     /// Describes an invocation that ends with `exit`.
-    pub fn new(results: &'r Results, jobs: usize, exit: Exit) -> TestReportJson<'r> {
+    pub(crate) fn new(results: &'r Results, jobs: usize, exit: Exit) -> TestReportJson<'r> {
         let tests = results.tests.iter();
         TestReportJson {
             version: FORMAT_VERSION,
@@ -118,14 +118,14 @@ impl<'r> TestReportJson<'r> {
         }
     }
 
-    pub fn with_warnings(self, findings: &[sources::Finding]) -> TestReportJson<'r> {
+    pub(crate) fn with_warnings(self, findings: &[sources::Finding]) -> TestReportJson<'r> {
         TestReportJson {
             grading_warnings: findings.iter().map(WarningJson::from).collect(),
             ..self
         }
     }
 
-    pub fn with_looks(self, looks: &'r [TakenLook]) -> TestReportJson<'r> {
+    pub(crate) fn with_looks(self, looks: &'r [TakenLook]) -> TestReportJson<'r> {
         let describe = |taken: &'r TakenLook| {
             let look = taken.result.as_ref().ok();
             LookJson {
@@ -139,7 +139,10 @@ impl<'r> TestReportJson<'r> {
     }
 
     /// Adds the reports of failures, which are in the order of the tests.
-    pub fn with_reports(mut self, reports: Vec<Option<(String, usize)>>) -> TestReportJson<'r> {
+    pub(crate) fn with_reports(
+        mut self,
+        reports: Vec<Option<(String, usize)>>,
+    ) -> TestReportJson<'r> {
         for (test, report) in self.tests.iter_mut().zip(reports) {
             (test.report, test.reported_run) = report.unzip();
         }

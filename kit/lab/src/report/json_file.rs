@@ -12,14 +12,14 @@ use std::process;
 /// The file named by `--json`. An ordinary file appears only when it is complete. A link, a pipe or
 /// a device stays what it is, and the document is written through it.
 #[derive(Debug)]
-pub struct JsonFile {
+pub(crate) struct JsonFile {
     path: PathBuf,
     /// The file that replaces an ordinary file.
     temporary_path: Option<PathBuf>,
 }
 
 /// Checks that the results can be written, if a file is named. This is called before any test runs.
-pub fn open_json(path: Option<&Path>) -> Result<Option<JsonFile>> {
+pub(crate) fn open_json(path: Option<&Path>) -> Result<Option<JsonFile>> {
     let Some(path) = path else { return Ok(None) };
     let problem = |error| format!("cannot write the results to {}: {error}", path.display());
     JsonFile::create(path).map(Some).map_err(problem).map_err(Error::usage)
@@ -27,7 +27,7 @@ pub fn open_json(path: Option<&Path>) -> Result<Option<JsonFile>> {
 
 impl JsonFile {
     /// Checks that `path` can be written.
-    pub fn create(path: &Path) -> io::Result<JsonFile> {
+    pub(crate) fn create(path: &Path) -> io::Result<JsonFile> {
         match fs::metadata(path) {
             Ok(file) if file.is_dir() => return Err(io::ErrorKind::IsADirectory.into()),
             Ok(file) if file.permissions().readonly() => {
@@ -51,7 +51,7 @@ impl JsonFile {
         Ok(JsonFile { path: path.to_owned(), temporary_path: Some(temporary_path) })
     }
 
-    pub fn write(self, document: &impl Serialize) -> io::Result<()> {
+    pub(crate) fn write(self, document: &impl Serialize) -> io::Result<()> {
         let mut json = serde_json::to_vec_pretty(document)?;
         json.push(b'\n');
         self.write_bytes(&json).map_err(|error| cannot_write(&self.path, &error))

@@ -4,11 +4,11 @@ use course::{NoteId, Run, SortedSet};
 
 /// The keys of the notes that have been printed.
 #[derive(Debug, Default)]
-pub struct PrintedNotes(SortedSet<(NoteId, String)>);
+pub(crate) struct PrintedNotes(SortedSet<(NoteId, String)>);
 
 impl PrintedNotes {
     /// Returns the run with only those notes that have not been printed. They count as printed.
-    pub fn omit_from(&mut self, run: &Run) -> Run {
+    pub(crate) fn omit_from(&mut self, run: &Run) -> Run {
         let notes = run.notes.iter().filter(|note| self.0.insert(note.key())).cloned().collect();
         Run { notes, ..run.clone() }
     }

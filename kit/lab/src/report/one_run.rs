@@ -12,7 +12,7 @@ use std::fmt::Write;
 use std::mem;
 
 /// Returns the course's lines for a run that passed. The notes of the test come before its figures.
-pub fn passed_lines(run: &Run) -> String {
+pub(crate) fn passed_lines(run: &Run) -> String {
     let mut notes: String = run.notes.iter().map(|note| labelled("note", note)).collect();
     let mut lines = String::new();
     for line in &run.figures {
@@ -22,7 +22,7 @@ pub fn passed_lines(run: &Run) -> String {
     lines
 }
 
-pub fn failure_line(selected: &SelectedTest, run: &Run, colors: Colors) -> String {
+pub(crate) fn failure_line(selected: &SelectedTest, run: &Run, colors: Colors) -> String {
     let (verdict, name) = (colors.word(run), &selected.test.name);
     if run.open_task().is_some() {
         // Many tests reach the same task, and their report states it once.
@@ -43,7 +43,7 @@ pub fn failure_line(selected: &SelectedTest, run: &Run, colors: Colors) -> Strin
 
 /// Returns what a failed run has observed, in a few words. A claim alone would read as a fact, so
 /// the beginning of its evidence takes its place.
-pub fn observation(run: &Run) -> String {
+pub(crate) fn observation(run: &Run) -> String {
     const MAX_CHARS: usize = 80;
     let cause = run.failure_cause();
     let has_claim = CauseId::from_id(&cause.id).is_some_and(|id| id.claim() == cause.headline);
@@ -54,13 +54,13 @@ pub fn observation(run: &Run) -> String {
 }
 
 /// Names the command that shows a failure which a busy machine has excused.
-pub fn excused_lines(command: Option<&str>) -> String {
+pub(crate) fn excused_lines(command: Option<&str>) -> String {
     let Some(command) = command else { return String::new() };
     format!("      that failure may still be a bug; this shows its report:\n      {command}\n")
 }
 
 /// Says why the diagnosis of a long run will take a while.
-pub fn replay_lines(run: &Run) -> String {
+pub(crate) fn replay_lines(run: &Run) -> String {
     let text = format!("replaying seed {} for its diagnosis; Ctrl-C skips that", run.seed);
     draw_sections(&[Section::new(text)], terminal::width())
 }

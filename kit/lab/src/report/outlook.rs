@@ -5,7 +5,7 @@ use std::time::Duration;
 
 /// Returns the position and the length of the bar, and its text. The stage has run for `elapsed`,
 /// and has done this share of its runs.
-pub fn progress(outlook: &Outlook, elapsed: Duration, share: f64) -> (u64, u64, String) {
+pub(crate) fn progress(outlook: &Outlook, elapsed: Duration, share: f64) -> (u64, u64, String) {
     let Outlook { stage, stages, before, expected, after } = *outlook;
     // The time that the rest of the stage needs at its speed so far counts more and more.
     let by_plan = expected.saturating_sub(elapsed).max(expected.mul_f64((1.0 - share) / 2.0));
@@ -17,7 +17,7 @@ pub fn progress(outlook: &Outlook, elapsed: Duration, share: f64) -> (u64, u64, 
 }
 
 /// `about 40 s`, or `about 3 min`.
-pub fn roughly(time: Duration) -> String {
+pub(crate) fn roughly(time: Duration) -> String {
     match time.as_secs() {
         seconds @ ..85 => format!("about {} s", ((seconds + 2) / 5 * 5).max(5)),
         seconds => format!("about {} min", (seconds + 35) / 60),

@@ -19,7 +19,7 @@ const MIN_EXPECTED_TO_LIST: f64 = 3.0;
 const MIN_EXPECTED_TO_WARN: f64 = 20.0;
 
 #[derive(Debug, Serialize)]
-pub struct PartCoverage {
+pub(crate) struct PartCoverage {
     runs: usize,
     situations: BTreeMap<Situation, usize>,
     /// The situations that never occurred, with the number of runs in which the reference would
@@ -39,7 +39,7 @@ fn by_part<'c>(
 }
 
 /// Names the situations that a part never reached. Only the JSON results count the others.
-pub fn never_reached(results: &Results, reference: &ReferenceCoverage) -> String {
+pub(crate) fn never_reached(results: &Results, reference: &ReferenceCoverage) -> String {
     let parts = by_part(results, reference);
     let mut text = String::new();
     for (part, reached) in &parts {
@@ -61,7 +61,7 @@ fn never_reached_line(part: &Part, situation: Situation, expected: usize, runs: 
 
 impl PartCoverage {
     /// Returns `None` if the runs report no situations.
-    pub fn of(tests: &[TestResults], reference: &ReferenceCoverage) -> Option<PartCoverage> {
+    pub(crate) fn of(tests: &[TestResults], reference: &ReferenceCoverage) -> Option<PartCoverage> {
         let counts = |situation: Situation| {
             let has = |reached: &Reached| reached.has(situation);
             tests.iter().flat_map(reached_per_run).filter(has).count()

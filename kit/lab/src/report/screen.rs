@@ -7,7 +7,7 @@ const ROWS_AFTER_OUTPUT: usize = 2;
 
 /// The part of a terminal that is still visible when the command has ended.
 #[derive(Debug, Clone, Copy)]
-pub struct Screen {
+pub(crate) struct Screen {
     pub width: usize,
     /// The number of rows that the output may use.
     pub height: usize,
@@ -17,18 +17,18 @@ pub struct Screen {
 
 impl Screen {
     /// Returns a screen of this size that is not known to be a terminal.
-    pub fn new(width: usize, height: Option<usize>) -> Screen {
+    pub(crate) fn new(width: usize, height: Option<usize>) -> Screen {
         let height = height.unwrap_or(usize::MAX).saturating_sub(ROWS_AFTER_OUTPUT);
         Screen { width, height, wraps_at: None }
     }
 
     /// Counts the rows that a text takes. The terminal wraps long lines. Colors take no space.
-    pub fn rows(self, text: &str) -> usize {
+    pub(crate) fn rows(self, text: &str) -> usize {
         text.lines().map(|line| display_width(line).div_ceil(self.width).max(1)).sum()
     }
 
     /// Returns what is left of the screen if the output ends with this text.
-    pub fn above(self, text: &str) -> Screen {
+    pub(crate) fn above(self, text: &str) -> Screen {
         Screen { height: self.height.saturating_sub(self.rows(text)), ..self }
     }
 }

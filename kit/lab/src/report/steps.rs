@@ -22,7 +22,7 @@ fn scenario(run: &Run) -> Option<Result<Scenario, String>> {
 }
 
 /// Names the step in which a scenario has failed.
-pub fn last_step(run: &Run) -> Option<String> {
+pub(crate) fn last_step(run: &Run) -> Option<String> {
     let Playback { last_step: number, roles, .. } = playback(run)?;
     Some(match in_words(&scenario(run)?.ok()?, roles).get(number.checked_sub(1)?) {
         Some(step) => format!("action {number}: {step}"),
@@ -42,7 +42,7 @@ fn in_words(scenario: &Scenario, roles: &str) -> Vec<String> {
 }
 
 /// Returns the numbered steps of a failed run. Like all other rows, they name servers, not roles.
-pub fn listed(run: &Run) -> Option<Section> {
+pub(crate) fn listed(run: &Run) -> Option<Section> {
     Some(match scenario(run)? {
         Ok(scenario) => list_steps(run, &scenario),
         Err(problem) => {
@@ -88,7 +88,7 @@ fn list_steps(run: &Run, scenario: &Scenario) -> Section {
 
 /// Returns a line for each step of a student's scenario that had no effect in any run, if all runs
 /// passed.
-pub fn steps_without_effect(results: &Results) -> String {
+pub(crate) fn steps_without_effect(results: &Results) -> String {
     results.tests.iter().filter_map(never_effective_steps).collect()
 }
 

@@ -10,7 +10,7 @@ use course::{Exit, Mode, Run, RunShare, RunVerdict};
 use std::time::Duration;
 
 /// Returns the first line, which says what will run.
-pub fn heading(results: &Results, time: Option<Duration>) -> String {
+pub(crate) fn heading(results: &Results, time: Option<Duration>) -> String {
     let count = results.tests.len() / results.modes().len();
     let how = match results.modes().as_slice() {
         [Mode::Os] => "on real threads",
@@ -42,7 +42,7 @@ pub fn heading(results: &Results, time: Option<Duration>) -> String {
 /// Returns the number of finished runs or elapsed seconds, the total if there is a limit, and a
 /// line that describes the progress. If the user set a time limit, `time` contains it and the time
 /// left.
-pub fn progress(
+pub(crate) fn progress(
     results: &Results,
     time: Option<(Duration, Duration)>,
 ) -> (u64, Option<u64>, String) {
@@ -67,7 +67,7 @@ pub fn progress(
 
 /// Describes the first failure of a kind in one line. The line does not name its files, because
 /// those of a shorter failure may replace them.
-pub fn new_failure_line(selected: &SelectedTest, run: &Run, colors: Colors) -> String {
+pub(crate) fn new_failure_line(selected: &SelectedTest, run: &Run, colors: Colors) -> String {
     let (word, name, what) = (colors.word(run), &selected.test.name, observation(run));
     match run.open_task() {
         Some(_) => format!("{word}  {name}\n"),
@@ -78,7 +78,7 @@ pub fn new_failure_line(selected: &SelectedTest, run: &Run, colors: Colors) -> S
 /// Returns the last line: `PASS  10,000 runs of 2C, 0 failed (kit 2026.2, commit 1a2b3c4)`. The
 /// first word depends on the exit code. If that is because tests have no run, a line before it
 /// names them.
-pub fn final_summary(results: &Results, exit: Exit, colors: Colors) -> String {
+pub(crate) fn final_summary(results: &Results, exit: Exit, colors: Colors) -> String {
     let is_unfinished = exit == Exit::Undecided && results.exit_by_failures() == Exit::Passed;
     let verdict = match exit {
         Exit::Passed if results.untested().next().is_none() => RunVerdict::Pass,
@@ -124,7 +124,7 @@ fn counted_runs(results: &Results, runs: u64) -> String {
 }
 
 /// Draws a badge for a README, 20 pixels high. It says which tests ran, and how often they passed.
-pub fn badge(results: &Results) -> String {
+pub(crate) fn badge(results: &Results) -> String {
     let asked = results.setup.asked.join(" ");
     let runs = with_thousands_separators(results.finished_runs());
     let runs = format!("{runs} runs{}, 0 failed", least_runs(results));

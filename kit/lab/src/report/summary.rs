@@ -12,7 +12,7 @@ use std::time::Duration;
 const MAX_LISTED_NOTES: usize = 10;
 
 /// Explains the figures after "Passed". Labs with different figures are explained separately.
-pub fn figures_legend(tests: &[SelectedTest]) -> String {
+pub(crate) fn figures_legend(tests: &[SelectedTest]) -> String {
     let mut labs: Vec<(&str, &str)> = tests
         .iter()
         .map(|selected| (selected.part.lab(), selected.part.figures.as_str()))
@@ -31,7 +31,7 @@ pub fn figures_legend(tests: &[SelectedTest]) -> String {
 }
 
 /// Lists the notes of runs that passed, each note once. The output of many runs is not shown.
-pub fn notes_of_passed_runs(results: &Results) -> String {
+pub(crate) fn notes_of_passed_runs(results: &Results) -> String {
     // The number of runs with each note, and the test, seed and words of the first of them.
     let mut notes: SortedMap<(NoteId, String), (usize, &str, u64, &str)> = SortedMap::new();
     for test in &results.tests {
@@ -61,7 +61,7 @@ pub fn notes_of_passed_runs(results: &Results) -> String {
 
 /// Returns the tests and points of each part, one per line. If there are several parts, the last
 /// line is the total. `worth` returns the points of a part.
-pub fn points_table(results: &Results, worth: impl Fn(&Part) -> f64) -> String {
+pub(crate) fn points_table(results: &Results, worth: impl Fn(&Part) -> f64) -> String {
     let widest = |length: fn(&Part) -> usize| {
         results.parts().map(|(part, _)| length(part)).max().unwrap_or(0)
     };
@@ -105,7 +105,7 @@ fn points_line(
 
 /// Returns the result in one line. `invalid_files` is the number of scenario files that should have
 /// been played too.
-pub fn verdict_line(
+pub(crate) fn verdict_line(
     results: &Results,
     interrupted_by: Option<i32>,
     invalid_files: usize,
@@ -121,7 +121,7 @@ pub fn verdict_line(
 }
 
 /// Returns the time and the memory, in one line.
-pub fn costs_line(results: &Results, cpu: Duration) -> String {
+pub(crate) fn costs_line(results: &Results, cpu: Duration) -> String {
     let wall = results.began.elapsed().as_secs_f64();
     let mut text = format!("{wall:.1} s, {:.1} s of CPU", cpu.as_secs_f64());
     if let Some((test, peak)) = results.peak_memory() {
@@ -133,7 +133,7 @@ pub fn costs_line(results: &Results, cpu: Duration) -> String {
 
 /// If everything passed, returns a line that suggests to finish the parts that were run completely.
 /// Otherwise, returns an empty string.
-pub fn finish(results: &Results, course: &Course) -> String {
+pub(crate) fn finish(results: &Results, course: &Course) -> String {
     let parts: Vec<&Part> = passed_parts(results).filter(|part| !part.is_beyond()).collect();
     if parts.is_empty() {
         return String::new();

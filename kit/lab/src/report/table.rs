@@ -22,7 +22,12 @@ const MAX_LISTED_KINDS: usize = 10;
 
 /// Returns a line for each test, then the failures, grouped by cause. If `columns` is small, the
 /// table leaves out how long the runs took.
-pub fn table(tests: &[TestResults], has_rates: bool, colors: Colors, columns: usize) -> String {
+pub(crate) fn table(
+    tests: &[TestResults],
+    has_rates: bool,
+    colors: Colors,
+    columns: usize,
+) -> String {
     let width = tests.iter().map(|test| test.name.len()).max().unwrap_or(0);
     let is_wide = columns >= MIN_WIDTH_WITH_TIMES;
     let rate = if has_rates { "failure rate (95 % bounds)" } else { "" };
@@ -119,7 +124,7 @@ fn percent(share: f64) -> String {
 }
 
 /// `10,000`
-pub fn with_thousands_separators(number: u64) -> String {
+pub(crate) fn with_thousands_separators(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();
     for (place, digit) in digits.chars().enumerate() {

@@ -15,7 +15,7 @@ const FAILURE_COLUMNS: usize = 80;
 const FAILURE_ROWS: usize = 30;
 
 /// The number of characters per line of the standard output, from `COLUMNS` or the terminal.
-pub fn width() -> usize {
+pub(crate) fn width() -> usize {
     known_width().unwrap_or(DEFAULT_WIDTH)
 }
 
@@ -26,19 +26,19 @@ fn known_width() -> Option<usize> {
 }
 
 /// The screen for a failure and its summary. A large terminal or a file gets no more rows.
-pub fn screen_of_failure() -> Screen {
+pub(crate) fn screen_of_failure() -> Screen {
     let usual = Screen::new(known_width().unwrap_or(FAILURE_COLUMNS), Some(FAILURE_ROWS));
     let screen = screen();
     Screen { width: usual.width, height: usual.height.min(screen.height), ..screen }
 }
 
 /// The screen for a text that may scroll, and that should not be wider than this.
-pub fn screen_up_to(most: usize) -> Screen {
+pub(crate) fn screen_up_to(most: usize) -> Screen {
     Screen { wraps_at: screen().wraps_at, ..Screen::new(width().min(most), None) }
 }
 
 /// The screen of the standard output. Its height comes from `LINES` or the terminal.
-pub fn screen() -> Screen {
+pub(crate) fn screen() -> Screen {
     let asked = env::var("LINES").ok().and_then(|height| height.parse().ok());
     let terminal = || size().map(|size| size.rows);
     let height = asked.or_else(terminal).filter(|height| *height > 0);
@@ -48,14 +48,14 @@ pub fn screen() -> Screen {
 
 /// Reads keys as they are pressed, without showing them, until this value is dropped.
 #[derive(Debug)]
-pub struct KeyReader {
+pub(crate) struct KeyReader {
     terminal: ChangedMode,
     pressed: Receiver<u8>,
 }
 
 impl KeyReader {
     /// Returns `None` if standard input or standard output is not a terminal.
-    pub fn begin() -> Option<KeyReader> {
+    pub(crate) fn begin() -> Option<KeyReader> {
         let terminal = stdout().is_terminal().then(read_single_keys)??;
         enable_escape_codes();
         let (sender, pressed) = channel();
@@ -72,12 +72,12 @@ impl KeyReader {
     }
 
     /// Takes the terminal back from a shell, as after Ctrl-Z and `fg`. Returns whether it had to.
-    pub fn resume(&self) -> bool {
+    pub(crate) fn resume(&self) -> bool {
         self.terminal.renew()
     }
 
     /// Returns the next key if one was pressed. Does not wait for it.
-    pub fn pressed(&self) -> Option<u8> {
+    pub(crate) fn pressed(&self) -> Option<u8> {
         self.pressed.try_recv().ok()
     }
 }

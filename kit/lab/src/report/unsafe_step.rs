@@ -8,12 +8,12 @@ use course::{LabKind, Part};
 use std::path::Path;
 
 /// A view shows only Raft's state, and the runs of a service are long.
-pub fn is_sought_in(part: &Part) -> bool {
+pub(crate) fn is_sought_in(part: &Part) -> bool {
     part.is_hunt() && LabKind::of(part.lab()) == Some(LabKind::Raft)
 }
 
 /// Judges the run with this file of events.
-pub fn warning(events: &Path) -> Option<Diagnosis> {
+pub(crate) fn warning(events: &Path) -> Option<Diagnosis> {
     let trace = trace::file::read(events).ok()?;
     let finding = explain::unsafe_step(&trace, course::root())?;
     let mut diagnosis = Diagnosis::new(seen(&finding, language_of_user()));

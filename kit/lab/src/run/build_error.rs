@@ -13,7 +13,7 @@ use std::process::Output;
 const DAMAGED_BUILD_CODES: [&str; 3] = ["E0460", "E0514", "E0786"];
 
 /// Explains a failed run of Cargo, whose standard output has the compiler's messages as JSON.
-pub fn explain(output: &Output, target: &Path) -> Error {
+pub(crate) fn explain(output: &Output, target: &Path) -> Error {
     let errors: Vec<Value> = cargo_messages(&output.stdout).filter(is_error_in_source).collect();
     let mut packages = errors.iter().filter_map(package_folder);
     if packages.clone().any(uses_students_code) {

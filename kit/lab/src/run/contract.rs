@@ -5,7 +5,7 @@ use course::{SortedMap, cargo_messages};
 
 /// Returns each line of a `signatures.rs` that has an error in Cargo's JSON messages, as its place
 /// and its comment, or its code if it has no comment.
-pub fn unmet_lines(messages: &[u8]) -> Vec<String> {
+pub(crate) fn unmet_lines(messages: &[u8]) -> Vec<String> {
     let mut lines = SortedMap::new();
     for message in cargo_messages(messages).filter(|it| it["message"]["level"] == "error") {
         let spans = message["message"]["spans"].as_array().into_iter().flatten();

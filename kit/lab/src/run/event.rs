@@ -4,7 +4,7 @@ use crate::run::schedule::Job;
 use course::Run;
 
 /// An event of the loop. A job identifies its test by its index among the selected tests.
-pub enum RunEvent<'e> {
+pub(crate) enum RunEvent<'e> {
     Started(Job),
     /// A long run has failed, and is simulated again with its log. It ends after that.
     Replaying(Job, &'e Run),

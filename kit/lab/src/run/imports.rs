@@ -19,7 +19,7 @@ const MODULES: [(&str, &str); 9] = [
 ];
 
 /// Returns a line for each import that these errors of the compiler may lack.
-pub fn advice(errors: &[Value]) -> String {
+pub(crate) fn advice(errors: &[Value]) -> String {
     let mut text = String::new();
     for line in errors.iter().filter_map(|error| advice_on(&error["message"])) {
         if !text.contains(&line) {

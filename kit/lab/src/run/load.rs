@@ -9,7 +9,7 @@ const PROBE: Duration = Duration::from_millis(300);
 
 /// Computes for a moment, and returns whether that got less than two thirds of a core. Call this
 /// only when the runner's own tests have ended.
-pub fn is_machine_busy() -> bool {
+pub(crate) fn is_machine_busy() -> bool {
     let before = cpu_time();
     let began = Instant::now();
     while began.elapsed() < PROBE {

@@ -7,7 +7,7 @@ use crate::status::Status;
 use course::{CrateCount, report_during};
 use std::path::PathBuf;
 
-pub struct Build {
+pub(crate) struct Build {
     /// The file that gets Cargo's messages. As soon as Cargo has its lock, it reports each crate
     /// that is up to date.
     pub messages: PathBuf,
@@ -30,7 +30,7 @@ enum Wait {
 
 impl Build {
     /// Runs Cargo, and prints its progress. Prints the reason for a long wait whenever it changes.
-    pub fn explain_wait<T>(mut self, cargo: impl FnOnce() -> T) -> T {
+    pub(crate) fn explain_wait<T>(mut self, cargo: impl FnOnce() -> T) -> T {
         let mut last = None;
         let reason = match self.is_silent {
             true => Status::empty(),

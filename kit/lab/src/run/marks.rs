@@ -8,7 +8,7 @@ use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
 /// The name of the mark that every build leaves, because each one includes the kit's libraries.
-pub const ANY_PACKAGE: &str = "kit";
+pub(crate) const ANY_PACKAGE: &str = "kit";
 
 /// Returns the empty file that says that the runner has built something before.
 fn mark_of_build(name: &str, profile: Profile, target: &Path) -> PathBuf {
@@ -20,19 +20,19 @@ fn mark_of_build(name: &str, profile: Profile, target: &Path) -> PathBuf {
     target.join(folder).join(format!("{name}.{extension}"))
 }
 
-pub fn was_built(name: &str, profile: Profile, target: &Path) -> bool {
+pub(crate) fn was_built(name: &str, profile: Profile, target: &Path) -> bool {
     mark_of_build(name, profile, target).exists()
 }
 
 /// Whether the kit's crates below a package need no compiler. After an upgrade of the kit or of
 /// Rust, the runner is newer than the mark.
-pub fn is_kit_compiled(package: &str, profile: Profile, target: &Path) -> bool {
+pub(crate) fn is_kit_compiled(package: &str, profile: Profile, target: &Path) -> bool {
     let time = |file: PathBuf| file.metadata().and_then(|it| it.modified()).ok();
     let marked = time(mark_of_build(package, profile, target));
     marked.is_some() && marked >= env::current_exe().ok().and_then(time)
 }
 
-pub fn mark_as_built(package: &str, profile: Profile, target: &Path) {
+pub(crate) fn mark_as_built(package: &str, profile: Profile, target: &Path) {
     for name in [package, ANY_PACKAGE] {
         // Without the mark, the next build is only announced as a first one.
         let _ = fs::write(mark_of_build(name, profile, target), "");
@@ -45,18 +45,18 @@ fn open_lock(target: &Path) -> Option<File> {
 
 /// Announces an optimized build in the background, until the result is dropped. This only explains
 /// a wait. Nothing waits for it, because a watch may be suspended long after its Cargo has ended.
-pub fn announce_background_build(target: &Path) -> Option<File> {
+pub(crate) fn announce_background_build(target: &Path) -> Option<File> {
     let _ = fs::create_dir_all(target.join("optimized"));
     open_lock(target).filter(|file| matches!(lock::try_lock(file, Access::Shared), Ok(true)))
 }
 
 /// Returns the file that gets Cargo's messages about that build, so that others can show its
 /// progress.
-pub fn messages_of_background_build(target: &Path) -> PathBuf {
+pub(crate) fn messages_of_background_build(target: &Path) -> PathBuf {
     target.join("optimized/background.jsonl")
 }
 
-pub fn is_built_in_background(target: &Path) -> bool {
+pub(crate) fn is_built_in_background(target: &Path) -> bool {
     let is_taken = |file: File| matches!(lock::try_lock(&file, Access::Exclusive), Ok(false));
     open_lock(target).is_some_and(is_taken)
 }

@@ -9,10 +9,10 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::Path;
 
 /// Its lines are the name of the test, and the hashes of its code and of its scenario.
-pub const FILE: &str = "origin.txt";
+pub(crate) const FILE: &str = "origin.txt";
 
 /// How a kept run relates to the tree as it is now.
-pub struct Origin<'c> {
+pub(crate) struct Origin<'c> {
     pub test: &'c Test,
     pub has_same_code: bool,
     pub has_same_scenario: bool,
@@ -20,7 +20,7 @@ pub struct Origin<'c> {
 
 impl<'c> Origin<'c> {
     /// Returns `None` for a run of an earlier release, or of a test that is gone.
-    pub fn read(course: &'c Course, folder: &Path) -> Option<Origin<'c>> {
+    pub(crate) fn read(course: &'c Course, folder: &Path) -> Option<Origin<'c>> {
         let text = fs::read_to_string(folder.join(FILE)).ok()?;
         let mut lines = text.lines();
         let (part, test) = course.test(lines.next()?)?;
@@ -28,12 +28,12 @@ impl<'c> Origin<'c> {
         Some(Origin { test, has_same_code, has_same_scenario: lines.next()? == scenario_of(test) })
     }
 
-    pub fn current(test: &'c Test) -> Origin<'c> {
+    pub(crate) fn current(test: &'c Test) -> Origin<'c> {
         Origin { test, has_same_code: true, has_same_scenario: true }
     }
 
     /// Says what has changed since the run, if anything has.
-    pub fn warning(&self) -> Option<String> {
+    pub(crate) fn warning(&self) -> Option<String> {
         let what = match (self.has_same_code, self.has_same_scenario) {
             (true, true) => return None,
             (true, false) => "an older version of the scenario",
@@ -45,7 +45,7 @@ impl<'c> Origin<'c> {
 }
 
 /// Returns the text of the file for each of these tests.
-pub fn texts(tests: &[SelectedTest]) -> SortedMap<String, String> {
+pub(crate) fn texts(tests: &[SelectedTest]) -> SortedMap<String, String> {
     let mut texts = SortedMap::new();
     for of_package in tests.chunk_by(|one, next| one.part.package == next.part.package) {
         let code = code_of(of_package[0].part);

@@ -13,7 +13,7 @@ use std::time::Duration;
 const BACKTRACE_VARIABLE: &str = "RUST_BACKTRACE";
 
 #[derive(Debug)]
-pub struct TestProcess<'p> {
+pub(crate) struct TestProcess<'p> {
     pub executable: &'p Executable,
     pub test: String,
     pub request: TestRequest,
@@ -22,7 +22,7 @@ pub struct TestProcess<'p> {
 impl TestProcess<'_> {
     /// Runs the process to its end, or kills it after `time`. Returns how it ended and its output,
     /// or `None` if all runs were stopped before it began.
-    pub fn run(
+    pub(crate) fn run(
         &self,
         supervisor: &Supervisor,
         time: Duration,
@@ -47,7 +47,7 @@ impl TestProcess<'_> {
     }
 
     /// Returns the command line that runs the process under a debugger, for a shell.
-    pub fn debugger_command_line(&self, debugger: &str) -> String {
+    pub(crate) fn debugger_command_line(&self, debugger: &str) -> String {
         let command = self.command();
         let mut line = debugger.to_owned();
         for word in iter::once(self.executable.original.as_os_str()).chain(command.get_args()) {

@@ -20,11 +20,11 @@ const MAX_POINTS_OF_ONE_RUN: u64 = 250_000;
 const FIRST_SCENARIOS: u64 = 100;
 const POINTS_OF_FIRST_SCENARIOS: u64 = 3_000_000;
 
-pub const WHY_REPEATS_ARE_OPTIMIZED: &str =
+pub(crate) const WHY_REPEATS_ARE_OPTIMIZED: &str =
     "this run repeats a request without end, so it needs the optimized build";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Profile {
+pub(crate) enum Profile {
     /// Compiles quickly. Plain `cargo test` uses this build, too.
     Unoptimized,
     /// Simulates ten to twenty times as fast.
@@ -37,7 +37,7 @@ pub enum Profile {
 }
 
 impl Profile {
-    pub fn of(arguments: &TestArguments, tests: &[SelectedTest]) -> Profile {
+    pub(crate) fn of(arguments: &TestArguments, tests: &[SelectedTest]) -> Profile {
         // The clients of a replicated service keep the cores busy. The other tests mostly sleep.
         let has_service = tests.iter().any(|it| it.part.student_crates().len() > 1);
         let points: u64 = tests.iter().map(|it| it.test.scheduling_points).sum();
@@ -53,15 +53,15 @@ impl Profile {
     }
 
     /// The build for a search with an unknown number of runs, such as `stress` and `shrink`.
-    pub fn for_search(arguments: &TestArguments) -> Profile {
+    pub(crate) fn for_search(arguments: &TestArguments) -> Profile {
         Profile::optimized_if(arguments.optimized.unwrap_or(true))
     }
 
-    pub fn optimized_if(is_optimized: bool) -> Profile {
+    pub(crate) fn optimized_if(is_optimized: bool) -> Profile {
         if is_optimized { Profile::Optimized } else { Profile::Unoptimized }
     }
 
-    pub fn cargo_options(self) -> &'static [&'static str] {
+    pub(crate) fn cargo_options(self) -> &'static [&'static str] {
         match self {
             Profile::Unoptimized => &["--profile", "test"],
             Profile::Optimized if is_grading() || is_appeal() => &OPTIMIZED_BUILD,
@@ -80,17 +80,17 @@ impl Profile {
 }
 
 /// Whether the grader has started this program.
-pub fn is_grading() -> bool {
+pub(crate) fn is_grading() -> bool {
     std::env::var_os("LAB_GRADING").is_some_and(|value| value == "1")
 }
 
 /// Whether the grader replays a run for the staff, in its own build and with the usual reports.
-pub fn is_appeal() -> bool {
+pub(crate) fn is_appeal() -> bool {
     std::env::var_os("LAB_GRADING").is_some_and(|value| value == "appeal")
 }
 
 /// How many scenarios of each of these hunts are played in the unoptimized build.
-pub fn first_scenarios(hunts: &[SelectedTest]) -> u32 {
+pub(crate) fn first_scenarios(hunts: &[SelectedTest]) -> u32 {
     let points: u64 = hunts.iter().map(|it| it.test.scheduling_points).sum();
     (POINTS_OF_FIRST_SCENARIOS / points.max(1)).clamp(1, FIRST_SCENARIOS) as u32
 }

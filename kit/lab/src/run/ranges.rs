@@ -7,7 +7,7 @@ use std::ops::Range;
 /// A set of numbers. Its ranges are sorted, and neither overlap nor touch.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "Vec<Range<u64>>")]
-pub struct Ranges(Vec<Range<u64>>);
+pub(crate) struct Ranges(Vec<Range<u64>>);
 
 /// Refuses ranges that are not in order, because a file may contain anything.
 impl TryFrom<Vec<Range<u64>>> for Ranges {
@@ -23,12 +23,12 @@ impl TryFrom<Vec<Range<u64>>> for Ranges {
 }
 
 impl Ranges {
-    pub fn count(&self) -> u64 {
+    pub(crate) fn count(&self) -> u64 {
         self.0.iter().map(|range| range.end - range.start).sum()
     }
 
     /// Adds numbers, some of which may already be in the set.
-    pub fn add(&mut self, range: Range<u64>) {
+    pub(crate) fn add(&mut self, range: Range<u64>) {
         self.0.push(range);
         sorted::sort_by_key(&mut self.0, |range| range.start);
         let mut joined: Vec<Range<u64>> = Vec::with_capacity(self.0.len());
@@ -41,12 +41,12 @@ impl Ranges {
         self.0 = joined;
     }
 
-    pub fn add_all(&mut self, other: &Ranges) {
+    pub(crate) fn add_all(&mut self, other: &Ranges) {
         other.0.iter().for_each(|range| self.add(range.clone()));
     }
 
     /// Returns the first range that both sets have in common, if there is one.
-    pub fn first_overlap(&self, other: &Ranges) -> Option<Range<u64>> {
+    pub(crate) fn first_overlap(&self, other: &Ranges) -> Option<Range<u64>> {
         let both = self.0.iter().flat_map(|one| other.0.iter().map(move |other| (one, other)));
         let mut common = both.map(|(one, other)| {
             let (start, end) = (one.start.max(other.start), one.end.min(other.end));
@@ -56,7 +56,7 @@ impl Ranges {
     }
 
     /// Returns the numbers of `whole` that are not in the set.
-    pub fn gaps_within(&self, whole: Range<u64>) -> Vec<Range<u64>> {
+    pub(crate) fn gaps_within(&self, whole: Range<u64>) -> Vec<Range<u64>> {
         let mut missing = Vec::new();
         let mut next = whole.start;
         for range in &self.0 {

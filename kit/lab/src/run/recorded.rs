@@ -26,7 +26,7 @@ const TIME_LIMITS_PER_REPLAY: u32 = 4;
 
 impl Runner<'_> {
     /// Replaces the log and the events of a run with those of its replay.
-    pub fn complete_files(&self, selected: &SelectedTest, run: &Run) -> io::Result<()> {
+    pub(crate) fn complete_files(&self, selected: &SelectedTest, run: &Run) -> io::Result<()> {
         let Some(folder) = &run.files else { return Ok(()) };
         let record = folder.join(RECORD_FILE);
         if fs::metadata(&record)?.len() > MAX_BYTES_FOR_A_REPORT {
@@ -44,7 +44,7 @@ impl Runner<'_> {
 
     /// Replays a record. If the whole log or the view makes the replay depart, it is left out.
     /// Returns `None` if all runs were stopped before it began.
-    pub fn replay_record(
+    pub(crate) fn replay_record(
         &self,
         selected: &SelectedTest,
         record: &Path,
@@ -97,7 +97,7 @@ impl Runner<'_> {
     }
 
     /// Returns the request that repeats a recorded run, with the settings that it had.
-    pub fn request_to_follow(
+    pub(crate) fn request_to_follow(
         &self,
         record: &Path,
         header: &RecordHeader,

@@ -10,13 +10,13 @@ const REPLAY: &str = "replay";
 
 /// Returns the command that reproduces a run. It includes the simulation settings that the user
 /// set.
-pub fn command_to_reproduce(selected: &SelectedTest, run: &Run) -> String {
+pub(crate) fn command_to_reproduce(selected: &SelectedTest, run: &Run) -> String {
     let (target, settings) = target_and_settings(selected, run);
     format!("{MAKE} {target} {settings}{}", edition().setting())
 }
 
 /// Returns the command that shows the report of a run on real threads, if its files are kept.
-pub fn command_to_show(selected: &SelectedTest, run: &Run) -> Option<String> {
+pub(crate) fn command_to_show(selected: &SelectedTest, run: &Run) -> Option<String> {
     if run.record_file().is_some() {
         return Some(command_to_reproduce(selected, run));
     }
@@ -24,7 +24,7 @@ pub fn command_to_show(selected: &SelectedTest, run: &Run) -> Option<String> {
 }
 
 /// Whether the command that reproduces a run is a replay, which prints the whole report.
-pub fn is_replayed(selected: &SelectedTest, run: &Run) -> bool {
+pub(crate) fn is_replayed(selected: &SelectedTest, run: &Run) -> bool {
     target_and_settings(selected, run).0 == REPLAY
 }
 
@@ -48,14 +48,14 @@ fn target_and_settings(selected: &SelectedTest, run: &Run) -> (&'static str, Str
 }
 
 /// Returns the command that simulates a seed of a test.
-pub fn command_to_simulate(selected: &SelectedTest, seed: u64) -> String {
+pub(crate) fn command_to_simulate(selected: &SelectedTest, seed: u64) -> String {
     let settings = seed_settings() + &edition().setting();
     format!("{MAKE} replay TEST={} SEED={seed}{settings}", selected.test.name)
 }
 
 /// Returns the command that shrinks a run. `lab shrink` cannot shrink a run that needs earlier
 /// seeds or that ended its process.
-pub fn command_to_shrink(selected: &SelectedTest, run: &Run) -> Option<String> {
+pub(crate) fn command_to_shrink(selected: &SelectedTest, run: &Run) -> Option<String> {
     let needs_more = run.needs_earlier_seeds || run.needs_choices && run.files.is_some();
     (run.verdict == RunVerdict::Fail && run.simulated.is_some() && !needs_more).then(|| {
         let command = match selected.part.is_hunt() {
@@ -67,7 +67,7 @@ pub fn command_to_shrink(selected: &SelectedTest, run: &Run) -> Option<String> {
 }
 
 /// Returns the simulation settings that the user set, each after a space.
-pub fn seed_settings() -> String {
+pub(crate) fn seed_settings() -> String {
     let words = Vec::from_iter(env::args_os().skip(1));
     let variable = |name: &str| env::var_os(name).filter(|_| !Call::ignores(&words, name));
     let by_hand =

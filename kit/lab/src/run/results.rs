@@ -6,7 +6,7 @@
 mod per_test;
 mod statistics;
 
-pub use per_test::{FailureGroup, ShrunkScenario, TestResults};
+pub(crate) use per_test::{FailureGroup, ShrunkScenario, TestResults};
 
 use crate::select::SelectedTest;
 use course::{Error, Exit, Mode, Part, RELEASE, Result, Run, RunShare, RunVerdict};
@@ -22,7 +22,7 @@ const FORMAT_VERSION: u32 = 1;
 
 /// All runs of one invocation, or of several together.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct Results<'c> {
+pub(crate) struct Results<'c> {
     version: u32,
     /// Results can be merged only if they have the same setup.
     #[serde(flatten)]
@@ -45,7 +45,7 @@ pub struct Results<'c> {
 
 /// Which runs the results retain in full. All runs are counted.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum Retention {
+pub(crate) enum Retention {
     /// For a bounded number of runs, as in `lab test`.
     AllRuns,
     /// For any number of runs, as in `lab stress`: the shortest failure of each kind.
@@ -55,7 +55,7 @@ pub enum Retention {
 
 /// What was run, and on which code.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
-pub struct RunSetup {
+pub(crate) struct RunSetup {
     /// The words that selected the tests: `2C`.
     pub asked: Vec<String>,
     /// The total number of runs of each test, on all machines together. `None` if it is unlimited.
@@ -72,7 +72,7 @@ pub struct RunSetup {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-pub struct Score {
+pub(crate) struct Score {
     pub tests: usize,
     pub passed: usize,
     pub points: u32,
@@ -81,7 +81,10 @@ pub struct Score {
 
 /// Groups runs that failed alike, and so most likely have the same bug ([`Run::cause`]). The groups
 /// are in the order of their first runs.
-pub fn group_by_cause<T>(items: impl Iterator<Item = T>, run: impl Fn(&T) -> &Run) -> Vec<Vec<T>> {
+pub(crate) fn group_by_cause<T>(
+    items: impl Iterator<Item = T>,
+    run: impl Fn(&T) -> &Run,
+) -> Vec<Vec<T>> {
     let mut groups: Vec<(String, Vec<T>)> = Vec::new();
     for item in items {
         let cause = run(&item).cause();
@@ -95,14 +98,14 @@ pub fn group_by_cause<T>(items: impl Iterator<Item = T>, run: impl Fn(&T) -> &Ru
 
 impl<'c> Results<'c> {
     /// Returns empty results that retain all runs, for `runs` runs of each test.
-    pub fn new(tests: &[SelectedTest<'c>], mode: Mode, runs: u32) -> Results<'c> {
+    pub(crate) fn new(tests: &[SelectedTest<'c>], mode: Mode, runs: u32) -> Results<'c> {
         let setup = RunSetup { runs: Some(runs), ..RunSetup::default() };
         let results = Results::unbounded(tests, &[mode], setup, RunShare::WHOLE);
         Results { retention: Retention::AllRuns, ..results }
     }
 
     /// Returns empty results whose size does not depend on the number of runs.
-    pub fn unbounded(
+    pub(crate) fn unbounded(
         tests: &[SelectedTest<'c>],
         modes: &[Mode],
         setup: RunSetup,
@@ -122,7 +125,7 @@ impl<'c> Results<'c> {
     }
 
     /// Reads stored results. The error says what is wrong with the file.
-    pub fn read(file: &Path) -> Result<Results<'c>> {
+    pub(crate) fn read(file: &Path) -> Result<Results<'c>> {
         let text =
             fs::read(file).map_err(|error| Error::usage(format!("{}: {error}", file.display())))?;
         refuse_other_format(file, &text)?;
@@ -140,25 +143,25 @@ impl<'c> Results<'c> {
     }
 
     /// Continues from earlier results of the same tests.
-    pub fn resume_from(&mut self, earlier: Results) {
+    pub(crate) fn resume_from(&mut self, earlier: Results) {
         self.wall_seconds = earlier.wall_seconds;
         self.tests.iter_mut().zip(earlier.tests).for_each(|(test, earlier)| test.merge(earlier));
     }
 
     /// Adds the results of another share of the same tests.
-    pub fn merge(&mut self, other: Results) {
+    pub(crate) fn merge(&mut self, other: Results) {
         self.wall_seconds += other.wall_seconds;
         self.tests.iter_mut().zip(other.tests).for_each(|(test, other)| test.merge(other));
     }
 
     /// Called when runs begin. The time since the last run does not count.
-    pub fn begin(&mut self) {
+    pub(crate) fn begin(&mut self) {
         self.earlier_seconds = self.wall_seconds;
         self.began = Instant::now();
     }
 
     /// Adds a run of a test. Returns kept files that are no longer needed.
-    pub fn add(&mut self, test: usize, mut run: Run) -> Option<PathBuf> {
+    pub(crate) fn add(&mut self, test: usize, mut run: Run) -> Option<PathBuf> {
         self.wall_seconds = self.earlier_seconds + self.began.elapsed().as_secs_f64();
         let unneeded = self.tests[test].count_run(&run);
         if self.retention == Retention::ShortestFailures {
@@ -175,23 +178,23 @@ impl<'c> Results<'c> {
 
     /// How often each test runs, on all machines together. In simulation, this is the number of
     /// seeds.
-    pub fn runs_per_test(&self) -> u32 {
+    pub(crate) fn runs_per_test(&self) -> u32 {
         self.setup.runs.unwrap_or(u32::MAX)
     }
 
     /// Returns the numbers of the runs that these results should contain for each test.
-    pub fn run_numbers(&self) -> Range<u64> {
+    pub(crate) fn run_numbers(&self) -> Range<u64> {
         self.run_numbers_of(self.share)
     }
 
-    pub fn run_numbers_of(&self, share: RunShare) -> Range<u64> {
+    pub(crate) fn run_numbers_of(&self, share: RunShare) -> Range<u64> {
         let first = self.setup.hunt_from.unwrap_or(0);
         let numbers = share.run_numbers(self.runs_per_test().min(u32::MAX - first));
         u64::from(first) + numbers.start..u64::from(first) + numbers.end
     }
 
     /// The lowest number of a run that some test lacks, or the end of the numbers.
-    pub fn first_missing_run(&self) -> u64 {
+    pub(crate) fn first_missing_run(&self) -> u64 {
         let numbers = self.run_numbers();
         let first_gaps = self
             .tests
@@ -200,58 +203,58 @@ impl<'c> Results<'c> {
         first_gaps.min().unwrap_or(numbers.end)
     }
 
-    pub fn is_hunt(&self) -> bool {
+    pub(crate) fn is_hunt(&self) -> bool {
         self.setup.hunt_from.is_some()
     }
 
     /// Returns the modes of the tests, in order.
-    pub fn modes(&self) -> Vec<Mode> {
+    pub(crate) fn modes(&self) -> Vec<Mode> {
         self.tests.chunk_by(|one, next| one.mode == next.mode).map(|tests| tests[0].mode).collect()
     }
 
     /// Whether each test is simulated with more than one seed.
-    pub fn has_many_seeds(&self) -> bool {
+    pub(crate) fn has_many_seeds(&self) -> bool {
         self.tests.iter().all(|test| test.mode == Mode::Sim) && self.runs_per_test() > 1
     }
 
     /// Adds up a count over all tests.
-    pub fn sum<T: std::iter::Sum>(&self, count: impl Fn(&TestResults<'c>) -> T) -> T {
+    pub(crate) fn sum<T: std::iter::Sum>(&self, count: impl Fn(&TestResults<'c>) -> T) -> T {
         self.tests.iter().map(count).sum()
     }
 
     /// Counts the runs of this invocation that have this verdict.
-    pub fn runs_with(&self, verdict: RunVerdict) -> usize {
+    pub(crate) fn runs_with(&self, verdict: RunVerdict) -> usize {
         self.sum(|test| test.runs_with(verdict))
     }
 
     /// Counts the runs that have a result, including those of earlier invocations.
-    pub fn finished_runs(&self) -> u64 {
+    pub(crate) fn finished_runs(&self) -> u64 {
         self.sum(|test| test.done.count())
     }
 
-    pub fn expected_runs(&self) -> usize {
+    pub(crate) fn expected_runs(&self) -> usize {
         self.tests.len() * self.runs_per_test() as usize
     }
 
-    pub fn tests_with(&self, verdict: RunVerdict) -> usize {
+    pub(crate) fn tests_with(&self, verdict: RunVerdict) -> usize {
         self.tests.iter().filter(|test| test.verdict(self.runs_per_test()) == verdict).count()
     }
 
-    pub fn parts(&self) -> impl Iterator<Item = (&'c Part, &[TestResults<'c>])> {
+    pub(crate) fn parts(&self) -> impl Iterator<Item = (&'c Part, &[TestResults<'c>])> {
         let parts =
             self.tests.chunk_by(|one, next| one.selected().part.name == next.selected().part.name);
         parts.map(|tests| (tests[0].selected().part, tests))
     }
 
-    pub fn by_part(&self) -> Vec<(&'c Part, Score)> {
+    pub(crate) fn by_part(&self) -> Vec<(&'c Part, Score)> {
         self.parts().map(|(part, tests)| (part, self.score_of(tests))).collect()
     }
 
-    pub fn total_score(&self) -> Score {
+    pub(crate) fn total_score(&self) -> Score {
         self.score_of(&self.tests)
     }
 
-    pub fn score_of(&self, tests: &[TestResults]) -> Score {
+    pub(crate) fn score_of(&self, tests: &[TestResults]) -> Score {
         let passed =
             || tests.iter().filter(|test| test.verdict(self.runs_per_test()) == RunVerdict::Pass);
         Score {
@@ -262,19 +265,19 @@ impl<'c> Results<'c> {
         }
     }
 
-    pub fn cpu(&self) -> Duration {
+    pub(crate) fn cpu(&self) -> Duration {
         self.sum(TestResults::cpu)
     }
 
     /// Returns the largest peak memory of a test process, with its test.
-    pub fn peak_memory(&self) -> Option<(&TestResults<'c>, u64)> {
+    pub(crate) fn peak_memory(&self) -> Option<(&TestResults<'c>, u64)> {
         let peak = |test: &TestResults| test.runs.iter().map(|run| run.peak_memory).max();
         let peaks = self.tests.iter().filter_map(|test| Some((test, peak(test)?)));
         peaks.max_by_key(|(_, peak)| *peak)
     }
 
     /// Returns the exit code of a command that needs all of its runs.
-    pub fn exit(&self, interrupted_by: Option<i32>) -> Exit {
+    pub(crate) fn exit(&self, interrupted_by: Option<i32>) -> Exit {
         let any = |verdict| self.tests_with(verdict) > 0;
         match interrupted_by {
             Some(signal) if self.sum(TestResults::ended_runs) < self.expected_runs() => {
@@ -288,14 +291,14 @@ impl<'c> Results<'c> {
     }
 
     /// Returns the tests without a run that counts. Nothing is known about them.
-    pub fn untested(&self) -> impl Iterator<Item = &TestResults<'c>> {
+    pub(crate) fn untested(&self) -> impl Iterator<Item = &TestResults<'c>> {
         self.tests.iter().filter(|test| test.counted_runs() == 0)
     }
 
     /// Returns the exit code of a command that may stop at any time. It passes if nothing has
     /// failed and each test has run. A share may have no runs to do, if there are more shares than
     /// runs.
-    pub fn exit_of_search(&self) -> Exit {
+    pub(crate) fn exit_of_search(&self) -> Exit {
         let is_unfinished = self.untested().next().is_some() && !self.run_numbers().is_empty();
         match self.exit_by_failures() {
             Exit::Passed if is_unfinished => Exit::Undecided,
@@ -304,7 +307,7 @@ impl<'c> Results<'c> {
     }
 
     /// Returns the exit code if only failures decide.
-    pub fn exit_by_failures(&self) -> Exit {
+    pub(crate) fn exit_by_failures(&self) -> Exit {
         let undecided = RunVerdict::Undecided.to_string();
         let failures = || self.tests.iter().flat_map(|test| &test.failures);
         match failures().next() {

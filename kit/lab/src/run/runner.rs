@@ -30,7 +30,7 @@ const SPIN_MIN_CPU: Duration = Duration::from_millis(500);
 
 /// The settings that all runs share.
 #[derive(Debug)]
-pub struct Runner<'r> {
+pub(crate) struct Runner<'r> {
     pub executables: &'r Executables,
     pub supervisor: &'r Supervisor,
     pub artifacts: &'r Artifacts,
@@ -64,7 +64,7 @@ pub(super) struct EndedProcess {
 
 /// Simulated runs of a test that ended in the same way.
 #[derive(Debug, Default)]
-pub struct CauseCounts {
+pub(crate) struct CauseCounts {
     pub is_pass: bool,
     pub kept: usize,
     /// The length of the shortest run, if only that one is kept.
@@ -79,7 +79,12 @@ pub struct CauseCounts {
 
 impl Runner<'_> {
     /// Runs a test on real threads. Returns `None` if all runs were stopped before it began.
-    pub fn run(&self, selected: &SelectedTest, number: u32, seed: Option<u64>) -> Option<Run> {
+    pub(crate) fn run(
+        &self,
+        selected: &SelectedTest,
+        number: u32,
+        seed: Option<u64>,
+    ) -> Option<Run> {
         let seed = seed.or(self.seed).unwrap_or_else(draw_seed);
         let id = RunId { test: &selected.test.name, number: Some(number), seed, shrunk: false };
         let run =
@@ -158,7 +163,7 @@ impl Runner<'_> {
         RunRecord::Kept { file: verdict.is_failure().then(add).flatten().unwrap_or(file) }
     }
 
-    pub fn process<'p>(
+    pub(crate) fn process<'p>(
         &'p self,
         selected: &'p SelectedTest,
         request: TestRequest,
@@ -199,7 +204,7 @@ impl Runner<'_> {
 }
 
 /// Returns the result of a run that could not start because of an I/O error.
-pub fn kit_fault_run(error: &io::Error) -> Run {
+pub(crate) fn kit_fault_run(error: &io::Error) -> Run {
     let what = Some(format!("could not be run: {error}"));
     Run { verdict: RunVerdict::Kit, what, ..Run::default() }
 }
@@ -222,7 +227,7 @@ fn high_cpu_note(selected: &SelectedTest, run: &Run) -> Option<String> {
 
 /// Draws a seed below 2^32 from the operating system's entropy. Such a seed is short to type, and
 /// programs that read JSON numbers as floats do not round it.
-pub fn draw_seed() -> u64 {
+pub(crate) fn draw_seed() -> u64 {
     RandomState::new().hash_one(()) >> 32
 }
 

@@ -30,7 +30,7 @@ const MIN_CHUNKS_PER_WORKER: u64 = 8;
 
 /// The runs that one process performs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Job {
+pub(crate) struct Job {
     pub test: usize,
     /// The number of the first run, from 1.
     pub first: u32,
@@ -38,7 +38,7 @@ pub struct Job {
 }
 
 #[derive(Debug)]
-pub enum JobEvent<R> {
+pub(crate) enum JobEvent<R> {
     Started(Job),
     Done(Job, R),
     /// Nothing happened for [`TICK_INTERVAL`].
@@ -49,7 +49,7 @@ pub enum JobEvent<R> {
 /// process performs. On real threads, this is one run, and the longest tests come first, so that
 /// none of them runs alone at the end. In simulation, the tests with the most scheduling points
 /// come first.
-pub fn chunk_sizes(
+pub(crate) fn chunk_sizes(
     tests: &[SelectedTest],
     mode: Mode,
     profile: Profile,
@@ -73,7 +73,7 @@ pub fn chunk_sizes(
 
 /// The remaining runs of several tests. Their number may be practically unlimited.
 #[derive(Debug)]
-pub struct JobQueue {
+pub(crate) struct JobQueue {
     tests: Vec<RemainingRuns>,
     turn: usize,
 }
@@ -89,7 +89,7 @@ struct RemainingRuns {
 impl JobQueue {
     /// Returns the runs in `whole` that are not done yet. Each test has its own chunk size, and the
     /// tests keep this order. The numbers of runs are below 2^32, so that a job can hold them.
-    pub fn remaining<'d>(
+    pub(crate) fn remaining<'d>(
         whole: &Range<u64>,
         tests: impl Iterator<Item = (usize, u32, &'d Ranges)>,
     ) -> JobQueue {
@@ -101,13 +101,13 @@ impl JobQueue {
         JobQueue { tests: left.collect(), turn: 0 }
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.tests.iter().all(|left| left.runs.is_empty())
     }
 
     /// Puts back the remaining runs of a job after the first `made` runs are done. If no run is
     /// done, puts nothing back.
-    pub fn requeue_rest(&mut self, job: Job, made: usize) {
+    pub(crate) fn requeue_rest(&mut self, job: Job, made: usize) {
         let (first, count) = (u64::from(job.first) - 1, u64::from(job.count));
         let rest = first + made as u64..first + count;
         let mut of_test = self.tests.iter_mut().filter(|left| left.test == job.test);
@@ -116,7 +116,7 @@ impl JobQueue {
         }
     }
 
-    pub fn skip_tests(&mut self, is_left_out: impl Fn(usize) -> bool) {
+    pub(crate) fn skip_tests(&mut self, is_left_out: impl Fn(usize) -> bool) {
         for left in self.tests.iter_mut().filter(|left| is_left_out(left.test)) {
             left.runs.clear();
         }
@@ -150,14 +150,14 @@ impl RemainingRuns {
 }
 
 /// Returns how many tests run at a time by default. The most demanding part decides.
-pub fn default_jobs(tests: &[SelectedTest], cores: usize) -> usize {
+pub(crate) fn default_jobs(tests: &[SelectedTest], cores: usize) -> usize {
     let per_core = tests.iter().map(|selected| selected.part.tests_per_core).min();
     (per_core.unwrap_or(1) * cores).max(1)
 }
 
 /// Runs `jobs`, as many at a time as there are workers, and calls `listen` for each event. A worker
 /// stops when no job is left, or when `work` returns `None`.
-pub fn run_in_parallel<R: Send>(
+pub(crate) fn run_in_parallel<R: Send>(
     jobs: impl Iterator<Item = Job> + Send,
     workers: usize,
     work: impl Fn(Job) -> Option<R> + Sync,

@@ -8,7 +8,7 @@ use std::io;
 
 /// A process that has ended, with the seeds that it was given.
 #[derive(Debug)]
-pub struct SeedBatch<'a> {
+pub(crate) struct SeedBatch<'a> {
     pub seeds: Seeds,
     pub ended: &'a ProcessExit,
     pub output: &'a str,
@@ -18,7 +18,7 @@ pub struct SeedBatch<'a> {
 }
 
 #[derive(Debug, Default)]
-pub struct BatchOutcome {
+pub(crate) struct BatchOutcome {
     /// A result for every seed that began. The run numbers are still 0.
     pub results: Vec<Run>,
     pub rest: Option<Seeds>,
@@ -29,7 +29,7 @@ pub struct BatchOutcome {
 impl SeedBatch<'_> {
     /// Returns the result of each seed that began, and the remaining seeds. `log` contains the
     /// lines that the process wrote before and after each seed.
-    pub fn outcome(&self, log: io::Result<SeedLog>) -> BatchOutcome {
+    pub(crate) fn outcome(&self, log: io::Result<SeedLog>) -> BatchOutcome {
         let SeedLog { ended, open } = match log {
             Ok(log) if self.is_about_these_seeds(&log) => log,
             Ok(_) => {

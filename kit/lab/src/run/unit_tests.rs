@@ -3,7 +3,7 @@
 
 mod message;
 
-pub use message::StepMessage;
+pub(crate) use message::StepMessage;
 
 use crate::own_code::sources;
 use crate::run::artifacts::Artifacts;
@@ -22,7 +22,7 @@ const CPU_TIME: Duration = Duration::from_secs(2);
 
 /// The real time after which a test that waits is stopped, without a result. On a busy machine, the
 /// test then runs again, and gets [`MAX_SLOWDOWN`] times as long.
-pub const REAL_TIME: Duration = Duration::from_secs(30);
+pub(crate) const REAL_TIME: Duration = Duration::from_secs(30);
 
 /// The address space of a test, of which its threads reserve much more than they use.
 const MEMORY_MIB: u64 = 4096;
@@ -36,10 +36,10 @@ const PRINTED_CHARACTERS: usize = 200;
 const CAUGHT_PANIC: &str = "yours:    a panic";
 
 /// A test prints these words, or panics with them, if it cannot judge a legal design.
-pub const DOES_NOT_APPLY: &str = "does not apply to this design";
+pub(crate) const DOES_NOT_APPLY: &str = "does not apply to this design";
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct UnitFailure {
+pub(crate) struct UnitFailure {
     pub package: String,
     pub test: String,
     /// What the test printed about its failure.
@@ -53,7 +53,7 @@ pub struct UnitFailure {
 
 /// Why a test has no result.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Stop {
+pub(crate) enum Stop {
     /// It has reached [`REAL_TIME`] on a busy machine.
     BusyMachine,
     /// It has reached [`REAL_TIME`], although the machine was not busy at the end.
@@ -71,7 +71,7 @@ struct Ended {
 
 /// A step of the guide whose unit test fails.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub struct FailedStep {
+pub(crate) struct FailedStep {
     pub part: String,
     pub number: usize,
     pub failure: UnitFailure,
@@ -79,7 +79,7 @@ pub struct FailedStep {
     pub later: Option<Box<FailedStep>>,
 }
 
-pub struct UnitTests<'i> {
+pub(crate) struct UnitTests<'i> {
     package: String,
     program: Executable,
     /// The program is deleted when this is dropped. `None` if the caller has the files.
@@ -89,7 +89,7 @@ pub struct UnitTests<'i> {
 }
 
 impl<'i> UnitTests<'i> {
-    pub fn build(package: &str, interrupt: &'i Interrupt) -> Result<UnitTests<'i>> {
+    pub(crate) fn build(package: &str, interrupt: &'i Interrupt) -> Result<UnitTests<'i>> {
         let cargo = Cargo::new(interrupt);
         let artifacts = cargo.open_artifacts()?;
         let program = cargo.build_unit_tests(package, &artifacts)?;
@@ -98,7 +98,7 @@ impl<'i> UnitTests<'i> {
     }
 
     /// Builds the tests without the compiler's messages, among the files of a running command.
-    pub fn build_silently(
+    pub(crate) fn build_silently(
         package: &str,
         interrupt: &'i Interrupt,
         artifacts: &'i Artifacts,
@@ -135,7 +135,7 @@ impl<'i> UnitTests<'i> {
     /// Runs the tests whose names begin with `prefix`. Returns `None` for each test that passes.
     /// A test that passes only because it does not apply is left out. No test follows one that was
     /// stopped, because each might take as long.
-    pub fn run(&self, prefix: &str) -> Vec<Option<UnitFailure>> {
+    pub(crate) fn run(&self, prefix: &str) -> Vec<Option<UnitFailure>> {
         let mut results = Vec::new();
         for test in self.names.iter().filter(|name| name.starts_with(prefix)) {
             let Ended { has_passed, stop, output } =

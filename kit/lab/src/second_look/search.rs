@@ -25,7 +25,7 @@ use course::{
     CauseId, Course, Error, Exit, Mode, NoteId, Part, Result, Run, RunVerdict, Seeds, TestRequest,
 };
 
-pub struct Search<'s> {
+pub(crate) struct Search<'s> {
     pub course: &'s Course,
     pub part: &'s Part,
     /// The settings of the graded tests, with the build of the look.
@@ -34,7 +34,7 @@ pub struct Search<'s> {
 }
 
 /// What the screen says about a finding.
-pub struct Shown {
+pub(crate) struct Shown {
     /// The line with the test and its seed. A step test has none.
     pub heading: String,
     pub diagnosis: Diagnosis,
@@ -51,7 +51,7 @@ enum Judgement {
 
 impl Search<'_> {
     /// Runs the checks up to the first finding, and adds their results to the look.
-    pub fn run(&self, look: &mut Look) -> Result<Option<Shown>> {
+    pub(crate) fn run(&self, look: &mut Look) -> Result<Option<Shown>> {
         let name = &self.part.name;
         let _status = Status::announce(&say!(
             "Taking a second look at {name}. The argument ADVICE=0 leaves it out.",

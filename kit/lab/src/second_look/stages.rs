@@ -35,7 +35,7 @@ const MOST_SEEDS: u64 = 10;
 
 /// Returns the stages for the settings of the graded tests. The hunt comes first,
 /// because it is in the program that has just run.
-pub fn of(
+pub(crate) fn of(
     course: &Course,
     part: &Part,
     graded: &TestArguments,

@@ -11,7 +11,7 @@ use crate::text::{counted, printable};
 use course::{Course, Error, Exit, MAKE, Part, PartKey, RunVerdict, edition};
 
 /// Returns the diagnosis and the verdict. In the watch, the line with the keys follows them.
-pub fn failed(part: &Part, shown: &Shown, is_in_watch: bool, colors: Colors) -> String {
+pub(crate) fn failed(part: &Part, shown: &Shown, is_in_watch: bool, colors: Colors) -> String {
     let Shown { heading, diagnosis } = shown;
     let word = colors.paint(RunVerdict::Fail, RunVerdict::Fail);
     let name = &part.name;
@@ -25,7 +25,7 @@ pub fn failed(part: &Part, shown: &Shown, is_in_watch: bool, colors: Colors) -> 
 }
 
 /// Returns the reason why a look has no result, and the verdict.
-pub fn unfinished(part: &Part, error: &Error, colors: Colors) -> String {
+pub(crate) fn unfinished(part: &Part, error: &Error, colors: Colors) -> String {
     let word = match error.exit {
         Exit::Interrupted(_) => colors.paint(RunVerdict::Stopped, RunVerdict::Stopped),
         Exit::KitFault => colors.paint(RunVerdict::Kit, RunVerdict::Kit),
@@ -39,7 +39,7 @@ pub fn unfinished(part: &Part, error: &Error, colors: Colors) -> String {
     format!("\n{}{verdict}", paragraph("note", &printable(&error.message)))
 }
 
-pub fn turned_off() -> String {
+pub(crate) fn turned_off() -> String {
     let text = say!(
         "ADVICE=0: only the graded tests have run, without the second look",
         "ADVICE=0：只运行了计分的测试，没有做复查"
@@ -48,7 +48,7 @@ pub fn turned_off() -> String {
 }
 
 /// Says what a look without a finding has tried, and which checks had no result.
-pub fn passed(course: &Course, part: &Part, look: &Look) -> String {
+pub(crate) fn passed(course: &Course, part: &Part, look: &Look) -> String {
     let Look { scenarios, runs_beyond, .. } = *look;
     let steps = look.steps.passed;
     let checks = [
@@ -81,7 +81,7 @@ fn without_result(run: &UnclearRun) -> String {
     paragraph("note", &doubt(run)) + &line("", &run.again)
 }
 
-pub fn doubt(UnclearRun { test, why, .. }: &UnclearRun) -> String {
+pub(crate) fn doubt(UnclearRun { test, why, .. }: &UnclearRun) -> String {
     match why {
         Doubt::NothingMeasured => {
             say!(

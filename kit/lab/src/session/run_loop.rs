@@ -25,7 +25,7 @@ const MAX_HUNT_CHUNK: u32 = 25;
 
 type Listener<'l> = dyn FnMut(RunEvent, &Results) + 'l;
 
-pub struct RunLoop<'l> {
+pub(crate) struct RunLoop<'l> {
     session: &'l Session<'l>,
     built: &'l BuildOutput,
     deadline: Option<Instant>,
@@ -51,7 +51,7 @@ impl ModeQueue<'_> {
 
 impl<'l> RunLoop<'l> {
     /// No job starts after the deadline, if there is one.
-    pub fn new(
+    pub(crate) fn new(
         session: &'l Session,
         built: &'l BuildOutput,
         deadline: Option<Instant>,
@@ -61,13 +61,13 @@ impl<'l> RunLoop<'l> {
     }
 
     /// Leaves out the runs from this number on.
-    pub fn before(self, end: u64) -> RunLoop<'l> {
+    pub(crate) fn before(self, end: u64) -> RunLoop<'l> {
         RunLoop { end, ..self }
     }
 
     /// Performs the runs that the results lack. Two modes take turns: all tests run once on real
     /// threads, then simulations run for as long as that took.
-    pub fn run(&self, results: &mut Results, listen: &mut Listener) {
+    pub(crate) fn run(&self, results: &mut Results, listen: &mut Listener) {
         results.begin();
         let tests = self.session.tests.len();
         let first_tests = (0..results.tests.len()).step_by(tests);

@@ -5,7 +5,7 @@ use crate::run::results::Results;
 use crate::run::schedule::Job;
 use course::{Run, SortedMap};
 
-pub struct SeedOrder {
+pub(crate) struct SeedOrder {
     tests: usize,
     /// The seed and the test of the next run.
     next: (u64, usize),
@@ -13,13 +13,13 @@ pub struct SeedOrder {
 }
 
 impl SeedOrder {
-    pub fn new(results: &Results) -> SeedOrder {
+    pub(crate) fn new(results: &Results) -> SeedOrder {
         let next = (results.first_missing_run(), 0);
         SeedOrder { tests: results.tests.len(), next, waiting: SortedMap::new() }
     }
 
     /// Takes runs that have ended. Returns the runs before which none is missing any more.
-    pub fn release(&mut self, ended: Vec<(Job, Run)>) -> Vec<(Job, Run)> {
+    pub(crate) fn release(&mut self, ended: Vec<(Job, Run)>) -> Vec<(Job, Run)> {
         self.waiting.extend(ended.into_iter().map(|(job, run)| ((run.seed, job.test), (job, run))));
         let mut released = Vec::new();
         while let Some(run) = self.waiting.remove(&self.next) {
@@ -31,7 +31,7 @@ impl SeedOrder {
     }
 
     /// Returns the runs that still wait when the hunt ends, in order.
-    pub fn into_waiting(self) -> impl Iterator<Item = (Job, Run)> {
+    pub(crate) fn into_waiting(self) -> impl Iterator<Item = (Job, Run)> {
         self.waiting.into_values()
     }
 }

@@ -13,7 +13,7 @@ use course::{Course, Error, MAKE, RecordFile, Result, Run, Seeds};
 use std::path::Path;
 
 /// Returns the arguments with the test, the seed and the settings of that failure.
-pub fn complete(course: &Course, given: &TestArguments) -> Result<TestArguments> {
+pub(crate) fn complete(course: &Course, given: &TestArguments) -> Result<TestArguments> {
     let folder = match &given.choices {
         Some(file) if RecordFile::is_record(file) => {
             let header = RecordFile::read(file)?.header;

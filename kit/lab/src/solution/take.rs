@@ -15,7 +15,7 @@ use std::{fs, io};
 const OWN_CODE: &str = "own-code";
 
 /// Returns a report.
-pub fn take_crate(course: &Course, name: &str) -> Result<String> {
+pub(crate) fn take_crate(course: &Course, name: &str) -> Result<String> {
     let solutions = super::read()?;
     let missing =
         format!("this workspace lacks the whole answer: run {MAKE} upgrade DIR=... in a clone");

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 /// The result of the step tests of one crate.
 #[derive(Debug, Default, Serialize, Deserialize)]
-pub struct TestedSteps {
+pub(crate) struct TestedSteps {
     pub are_not_built: bool,
     pub passed: usize,
     pub failed: Option<FailedStep>,
@@ -26,7 +26,7 @@ pub struct TestedSteps {
 /// Runs the step tests of a crate up to those of `last`, until one fails. It leaves out the steps
 /// with an open task that is more than a comment, the tests that reach such a task, and those that
 /// do not apply to this design. If the tests do not compile, none of them applies.
-pub fn test_steps(
+pub(crate) fn test_steps(
     package: &str,
     last: &Part,
     interrupt: &Interrupt,
@@ -66,7 +66,7 @@ pub fn test_steps(
 
 impl TestedSteps {
     /// Returns the step that may explain a failed run.
-    pub fn any_failed(&self) -> Option<&FailedStep> {
+    pub(crate) fn any_failed(&self) -> Option<&FailedStep> {
         self.failed.as_ref().or(self.failed_strict.as_ref())
     }
 

@@ -16,14 +16,14 @@ use std::time::{Duration, Instant};
 /// How often the file is written, so that `--resume` can continue if the machine stops.
 const WRITE_INTERVAL: Duration = Duration::from_secs(10);
 
-pub struct Checkpoint {
+pub(crate) struct Checkpoint {
     file: PathBuf,
     last_write: Instant,
 }
 
 impl Checkpoint {
     /// The name of the file contains the share, because shares may use the same folder.
-    pub fn in_folder(folder: &Path, share: RunShare) -> Checkpoint {
+    pub(crate) fn in_folder(folder: &Path, share: RunShare) -> Checkpoint {
         let name = match share {
             RunShare::WHOLE => String::from("stress.json"),
             RunShare { number, of } => format!("stress-{number}-{of}.json"),
@@ -33,7 +33,7 @@ impl Checkpoint {
 
     /// Gives the file of an earlier invocation a name that is not in use, such as `stress.2.json`,
     /// because its runs may have taken days. Returns that name, if there is such a file.
-    pub fn set_aside(&self) -> io::Result<Option<PathBuf>> {
+    pub(crate) fn set_aside(&self) -> io::Result<Option<PathBuf>> {
         let mut names = (1..).map(|number| self.file.with_extension(format!("{number}.json")));
         let Some(free) = names.find(|name| !name.exists()).filter(|_| self.file.exists()) else {
             return Ok(None);
@@ -42,12 +42,12 @@ impl Checkpoint {
         Ok(Some(free))
     }
 
-    pub fn write(&mut self, results: &Results) -> io::Result<()> {
+    pub(crate) fn write(&mut self, results: &Results) -> io::Result<()> {
         self.last_write = Instant::now();
         JsonFile::create(&self.file)?.write(results)
     }
 
-    pub fn write_if_due(&mut self, results: &Results) {
+    pub(crate) fn write_if_due(&mut self, results: &Results) {
         if self.last_write.elapsed() >= WRITE_INTERVAL {
             // If this fails, for example because the disk is full, a later attempt may succeed.
             let _ = self.write(results);
@@ -56,7 +56,7 @@ impl Checkpoint {
 
     /// Adds the stored results to new ones. The error says how they differ: in the tests, the
     /// settings or the code.
-    pub fn resume(&self, new: &mut Results) -> Result<()> {
+    pub(crate) fn resume(&self, new: &mut Results) -> Result<()> {
         let kept = Results::read(&self.file);
         let kept =
             kept.map_err(|why| Error::usage(format!("there are no earlier runs ({why})")))?;
@@ -85,7 +85,7 @@ impl Checkpoint {
 }
 
 /// Describes what the runs test, so that only runs of the same setup are resumed or merged.
-pub fn setup(arguments: &StressArguments) -> Result<RunSetup> {
+pub(crate) fn setup(arguments: &StressArguments) -> Result<RunSetup> {
     let workspace = root();
     Ok(RunSetup {
         asked: arguments.tests.selectors.clone(),

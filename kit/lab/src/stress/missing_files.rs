@@ -5,7 +5,7 @@ use crate::session::{BuildOutput, Session};
 
 /// After a signal, simulates the shortest failure of each kind again if it has no files. Another
 /// signal stops that too.
-pub fn keep_after_interrupt(session: &Session, built: &BuildOutput, results: &mut Results) {
+pub(crate) fn keep_after_interrupt(session: &Session, built: &BuildOutput, results: &mut Results) {
     if session.interrupt.signal().is_none() {
         return;
     }

@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 const TIME_TO_EXAMINE: Duration = Duration::from_secs(60);
 
 /// Returns the report of each test that has failed, and the position of the run that it describes.
-pub fn reports(
+pub(crate) fn reports(
     session: &Session,
     built: &BuildOutput,
     results: &Results,

@@ -26,7 +26,7 @@ use std::thread::{self, JoinHandle};
 /// Each round stops the unoptimized build. After this many stops, the optimized one goes first.
 const MOST_STOPS: u32 = 3;
 
-pub struct BuildAhead {
+pub(crate) struct BuildAhead {
     /// `None` if other trees may share the target directory. A build would replace their programs.
     target: Option<PathBuf>,
     settings: WatchSettings,
@@ -44,7 +44,7 @@ struct Running {
 }
 
 /// Returns the line that the watch shows during the first optimized build.
-pub fn note() -> String {
+pub(crate) fn note() -> String {
     say!(
         "Meanwhile, a faster build of the tests is compiled in the background.\n",
         "与此同时，测试的优化版本正在后台编译。\n"
@@ -52,14 +52,14 @@ pub fn note() -> String {
 }
 
 impl BuildAhead {
-    pub fn new(settings: WatchSettings) -> BuildAhead {
+    pub(crate) fn new(settings: WatchSettings) -> BuildAhead {
         let target = Cargo::new(&Interrupt::default()).target_directory().ok();
         let target = target.filter(|it| canonical(it).is_ok_and(|it| it.starts_with(root())));
         BuildAhead { target, settings, ended: Vec::new(), stops: 0, running: None }
     }
 
     /// Whether the first optimized build of the part's tests is still ahead, which takes minutes.
-    pub fn has_much_to_do(&self, part: &Part) -> bool {
+    pub(crate) fn has_much_to_do(&self, part: &Part) -> bool {
         self.is_open(&(part.package.clone(), Profile::Optimized))
     }
 
@@ -79,7 +79,7 @@ impl BuildAhead {
     }
 
     /// Starts the next build, unless one is running.
-    pub fn go_on(&mut self, part: &Part) {
+    pub(crate) fn go_on(&mut self, part: &Part) {
         if let Some(running) = self.running.take_if(|running| running.thread.is_finished()) {
             self.ended.push(running.build);
         }
@@ -125,7 +125,7 @@ impl BuildAhead {
 
     /// Stops a build that could make the part's tests wait for Cargo's lock. The optimized build of
     /// these tests goes on: if they need it, starting again would only take longer.
-    pub fn make_way_for(&mut self, part: Option<&Part>) {
+    pub(crate) fn make_way_for(&mut self, part: Option<&Part>) {
         let Some(Running { build: (package, profile), .. }) = &self.running else { return };
         if *profile == Profile::Unoptimized {
             self.stops += 1;
@@ -136,7 +136,7 @@ impl BuildAhead {
     }
 
     /// Cargo keeps the crates that are finished.
-    pub fn stop(&mut self) {
+    pub(crate) fn stop(&mut self) {
         if let Some(running) = self.running.take_if(|running| !running.thread.is_finished()) {
             running.supervisor.kill();
             let _ = running.thread.join();

@@ -8,7 +8,7 @@ use crate::text::wrapped;
 use course::{Course, Test};
 
 /// Returns the films of this part, or else those of the last earlier part that has any.
-pub fn of<'c>(course: &'c Course, part: &str) -> &'c [Test] {
+pub(crate) fn of<'c>(course: &'c Course, part: &str) -> &'c [Test] {
     let parts: Vec<_> = parts_of(course).collect();
     let end = parts.iter().position(|it| it.name == part).map_or(0, |place| place + 1);
     let films = parts[..end].iter().rev().find_map(|part| course.examples(part));
@@ -16,7 +16,7 @@ pub fn of<'c>(course: &'c Course, part: &str) -> &'c [Test] {
 }
 
 /// Returns the list, with the question below it.
-pub fn list(films: &[Test]) -> String {
+pub(crate) fn list(films: &[Test]) -> String {
     let mut text = String::new();
     for (film, number) in films.iter().zip(1..) {
         let comments = film.scenario.iter().flat_map(|it| captions::of(it, language_of_user()));
@@ -30,6 +30,6 @@ pub fn list(films: &[Test]) -> String {
     )
 }
 
-pub fn choose<'f>(films: &'f [Test], word: &str) -> Option<&'f Test> {
+pub(crate) fn choose<'f>(films: &'f [Test], word: &str) -> Option<&'f Test> {
     films.get(word.parse::<usize>().ok()?.checked_sub(1)?)
 }

@@ -6,7 +6,7 @@ use crate::solution;
 use course::{Course, LabKind, MAKE};
 
 /// `hint_level` is the level of the hint on the screen, or 0.
-pub fn explain(course: &Course, part: &str, hint_level: u32, has_failed: bool) -> String {
+pub(crate) fn explain(course: &Course, part: &str, hint_level: u32, has_failed: bool) -> String {
     let mut keys = match hint_level {
         1 | 2 => say!("h more  ", "h 更多  "),
         _ => say!("h hint  ", "h 提示  "),
@@ -30,7 +30,7 @@ pub fn explain(course: &Course, part: &str, hint_level: u32, has_failed: bool) -
 }
 
 /// Offers the key that runs a finished part with this target of make.
-pub fn offer(target: &str) -> String {
+pub(crate) fn offer(target: &str) -> String {
     say!(
         "Press x to leave the watch, and run your code with {MAKE} {target}.\n",
         "按 x 退出 watch，并用 {MAKE} {target} 运行你的代码。\n"

@@ -11,14 +11,14 @@ use crate::tasks::{Task, open};
 use course::{Course, Part, Result, root, student_crates};
 
 /// What the learner has typed below the list.
-pub enum Choice<'c> {
+pub(crate) enum Choice<'c> {
     Part(&'c Part),
     /// The answers of a crate were taken. The text says what has happened.
     Taken(String),
 }
 
 /// Returns the list, with the question below it.
-pub fn list(course: &Course, current: &str) -> String {
+pub(crate) fn list(course: &Course, current: &str) -> String {
     let progress = Progress::kept();
     let open = open(root());
     let mut text = String::new();
@@ -73,7 +73,7 @@ fn state_of(course: &Course, part: &Part, progress: &Progress, open: &[Task]) ->
     }
 }
 
-pub fn choose<'c>(course: &'c Course, word: &str) -> Result<Choice<'c>> {
+pub(crate) fn choose<'c>(course: &'c Course, word: &str) -> Result<Choice<'c>> {
     if solution::is_available() && student_crates().contains(&word) {
         return take_crate(course, word).map(Choice::Taken);
     }
@@ -82,7 +82,7 @@ pub fn choose<'c>(course: &'c Course, word: &str) -> Result<Choice<'c>> {
 
 /// Makes this the part at which all commands resume. Returns false if it is done, because they
 /// would then go on to the next one.
-pub fn go_to(course: &Course, part: &Part) -> Result<bool> {
+pub(crate) fn go_to(course: &Course, part: &Part) -> Result<bool> {
     let position = Position::stored(course, part, &Progress::kept(), &open(root()));
     let is_open = position.need != Need::Nothing;
     Progress::set_part(&kept_runs::folder()?, part, is_open);

@@ -9,7 +9,7 @@ use std::{env, io};
 
 /// What a program that the watch has started is for.
 #[derive(Clone, Copy, PartialEq)]
-pub enum Purpose {
+pub(crate) enum Purpose {
     Test,
     Finish,
     /// Plays a scenario, which is then drawn.
@@ -21,12 +21,12 @@ pub enum Purpose {
 }
 
 impl Purpose {
-    pub fn runs_tests(self) -> bool {
+    pub(crate) fn runs_tests(self) -> bool {
         matches!(self, Purpose::Test | Purpose::Finish | Purpose::Play)
     }
 }
 
-pub struct Program {
+pub(crate) struct Program {
     /// It is looked up once, because another build may replace the file.
     file: PathBuf,
     /// The kit's files when the watch began. An upgrade changes them.
@@ -34,12 +34,12 @@ pub struct Program {
 }
 
 impl Program {
-    pub fn current() -> io::Result<Program> {
+    pub(crate) fn current() -> io::Result<Program> {
         Ok(Program { file: env::current_exe()?, kit: Originals::read(root()).hashes })
     }
 
     /// Returns an error if the program is gone, or no longer fits the tree.
-    pub fn command(&self) -> Result<Command> {
+    pub(crate) fn command(&self) -> Result<Command> {
         let what = if !self.file.exists() {
             say!("the build was deleted", "构建结果被删除了")
         } else if Originals::read(root()).hashes != self.kit {

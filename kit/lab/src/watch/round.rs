@@ -15,7 +15,7 @@ use crate::tasks::open;
 use crate::test::test;
 use course::{CauseId, Course, Exit, Mode, Part, Result, Seeds, Simulation, root};
 
-pub fn round(course: &Course, common: &TestArguments) -> Result<Exit> {
+pub(crate) fn round(course: &Course, common: &TestArguments) -> Result<Exit> {
     let named = common.part.as_deref();
     let part = match named {
         Some(word) => part_named(course, word)?,

@@ -8,14 +8,14 @@ use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 #[derive(Debug, Clone, PartialEq)]
-pub enum Save {
+pub(crate) enum Save {
     /// A source or a manifest of the learner.
     Code,
     /// The scenario with this name.
     Scenario(String),
 }
 
-pub struct Saves {
+pub(crate) struct Saves {
     tree: PathBuf,
     code: Vec<(SystemTime, PathBuf)>,
     scenarios: Vec<(SystemTime, String)>,
@@ -25,7 +25,7 @@ pub struct Saves {
 
 impl Saves {
     /// At first, the code counts as saved.
-    pub fn new(tree: &Path) -> Saves {
+    pub(crate) fn new(tree: &Path) -> Saves {
         Saves {
             tree: tree.to_owned(),
             code: own_code::save_times(tree),
@@ -35,7 +35,7 @@ impl Saves {
     }
 
     /// Returns whether anything was saved since the last call. Such saves come first.
-    pub fn poll(&mut self) -> bool {
+    pub(crate) fn poll(&mut self) -> bool {
         let code = own_code::save_times(&self.tree);
         let scenarios = scenario_files::save_times(&self.tree);
         let changed = scenarios.iter().filter(|it| !self.scenarios.contains(it));
@@ -51,15 +51,15 @@ impl Saves {
         has_new
     }
 
-    pub fn next_open(&self) -> Option<Save> {
+    pub(crate) fn next_open(&self) -> Option<Save> {
         self.open.first().cloned()
     }
 
-    pub fn close(&mut self, save: &Save) {
+    pub(crate) fn close(&mut self, save: &Save) {
         self.open.retain(|open| open != save);
     }
 
-    pub fn close_all(&mut self) {
+    pub(crate) fn close_all(&mut self) {
         self.open.clear();
     }
 }

@@ -10,7 +10,7 @@ use std::thread::sleep;
 use std::time::Duration;
 
 /// How often to check the keys, the sources and the running program.
-pub const POLL_INTERVAL: Duration = Duration::from_millis(50);
+pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Clears the screen and the scrollback buffer, and moves the cursor to the top.
 const CLEAR: &str = "\x1b[2J\x1b[3J\x1b[H";
@@ -19,7 +19,7 @@ const ESCAPE: u8 = 0x1b;
 const BACKSPACE: u8 = 0x08;
 const DELETE: u8 = 0x7f;
 
-pub enum Input {
+pub(crate) enum Input {
     Key(u8),
     CtrlC,
     /// The watch has the terminal again, after Ctrl-Z and `fg`.
@@ -28,14 +28,14 @@ pub enum Input {
     End,
 }
 
-pub struct Screen {
+pub(crate) struct Screen {
     keys: KeyReader,
     /// The highest signal that has arrived, or 0. Only Ctrl-C is ever taken back.
     signal: Arc<AtomicI32>,
 }
 
 impl Screen {
-    pub fn open() -> Result<Screen> {
+    pub(crate) fn open() -> Result<Screen> {
         let no_keys = course::translated(&format!(
             "lab watch needs a terminal; {MAKE} test-2A MODE=sim runs the tests once"
         ));
@@ -49,7 +49,7 @@ impl Screen {
     }
 
     /// Does not wait.
-    pub fn input(&self) -> Option<Input> {
+    pub(crate) fn input(&self) -> Option<Input> {
         if self.forget_ctrl_c() {
             Some(Input::CtrlC)
         } else if self.signal.load(Ordering::SeqCst) == SIGTERM {
@@ -62,12 +62,12 @@ impl Screen {
     }
 
     /// Returns whether Ctrl-C was pressed.
-    pub fn forget_ctrl_c(&self) -> bool {
+    pub(crate) fn forget_ctrl_c(&self) -> bool {
         self.signal.compare_exchange(SIGINT, 0, Ordering::SeqCst, Ordering::SeqCst).is_ok()
     }
 
     /// Waits for a word and Enter. The word is empty if the learner gives up.
-    pub fn read_word(&self) -> io::Result<String> {
+    pub(crate) fn read_word(&self) -> io::Result<String> {
         let mut word = String::new();
         loop {
             match self.input() {
@@ -91,17 +91,17 @@ impl Screen {
     }
 }
 
-pub fn replace(text: &str) -> io::Result<()> {
+pub(crate) fn replace(text: &str) -> io::Result<()> {
     add(&format!("{CLEAR}{text}"))
 }
 
 /// Replaces the text with which the screen ends. The cursor is in its last row.
-pub fn replace_end(old: &str, new: &str) -> io::Result<()> {
+pub(crate) fn replace_end(old: &str, new: &str) -> io::Result<()> {
     let up = "\x1b[A".repeat(terminal::screen().rows(old).saturating_sub(1));
     add(&format!("\r{up}\x1b[J{new}"))
 }
 
-pub fn add(text: &str) -> io::Result<()> {
+pub(crate) fn add(text: &str) -> io::Result<()> {
     let mut output = io::stdout();
     output.write_all(text.as_bytes())?;
     output.flush()

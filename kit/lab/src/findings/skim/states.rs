@@ -8,7 +8,7 @@ use trace::states::{Record, Step, file};
 use trace::{Event, EventKind, Incarnation};
 
 /// Returns records that begin with the last states. They must not reach the rules on steps.
-pub fn read_last(folder: &Path, events: &[Event]) -> Vec<Record> {
+pub(crate) fn read_last(folder: &Path, events: &[Event]) -> Vec<Record> {
     let text = fs::read_to_string(folder.join(file::NAME)).unwrap_or_default();
     last_states(&text, events).unwrap_or_default()
 }

@@ -34,7 +34,7 @@ struct Shown {
 impl Diagnosis {
     /// Returns the text. Even a screen that is too small gets the headline, the harm, the first
     /// quote and the commands.
-    pub fn draw(&self, colors: Colors, screen: Screen) -> String {
+    pub(crate) fn draw(&self, colors: Colors, screen: Screen) -> String {
         let fits = |text: &str| screen.rows(text) <= screen.height;
         let compact = |shown| without_rows_of("|", &self.text(shown, colors, screen));
         // A race or a deadlock makes no sense with only one of its two lines.
@@ -97,12 +97,12 @@ impl Diagnosis {
 }
 
 /// Returns a row with a command, as it ends a diagnosis.
-pub fn command_line(label: &str, command: &str) -> String {
+pub(crate) fn command_line(label: &str, command: &str) -> String {
     format!("{label:<7}{}\n", printable(command))
 }
 
 /// Draws sections that stand outside a diagnosis, each as a note.
-pub fn draw_sections(sections: &[Section], width: usize) -> String {
+pub(crate) fn draw_sections(sections: &[Section], width: usize) -> String {
     let lines = sections.iter().flat_map(|section| section.lines(usize::MAX, "note: ", width));
     lines.map(|line| line + "\n").collect()
 }

@@ -15,16 +15,16 @@ fn file_name(language: Language) -> &'static str {
 }
 
 impl Diagnosis {
-    pub fn keep_in(&self, folder: &Path) -> io::Result<()> {
+    pub(crate) fn keep_in(&self, folder: &Path) -> io::Result<()> {
         fs::write(folder.join(file_name(language_of_user())), serde_json::to_vec(self)?)
     }
 
-    pub fn kept_in(folder: &Path, language: Language) -> Option<Diagnosis> {
+    pub(crate) fn kept_in(folder: &Path, language: Language) -> Option<Diagnosis> {
         serde_json::from_slice(&fs::read(folder.join(file_name(language))).ok()?).ok()
     }
 
     /// Returns everything but the commands, which are of no use in a browser.
-    pub fn for_page(&self) -> page::Diagnosis {
+    pub(crate) fn for_page(&self) -> page::Diagnosis {
         let mut quotes = Vec::from_iter(self.quotes.iter().map(quote));
         // The lines of a pause read best in the order in which they ran.
         let position = |quote: &page::Quote| match quote.moment {

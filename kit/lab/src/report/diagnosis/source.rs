@@ -11,7 +11,7 @@ use std::path::{Component, Path};
 const MAX_OTHER_LINES: usize = 2;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SourceLine {
+pub(crate) struct SourceLine {
     pub file: String,
     /// Counts from 1.
     pub number: usize,
@@ -29,7 +29,7 @@ pub struct SourceLine {
 
 impl SourceLine {
     /// Reads the line at `file:line`. Returns `None` unless a student's crate contains that line.
-    pub fn at(place: &str) -> Option<SourceLine> {
+    pub(crate) fn at(place: &str) -> Option<SourceLine> {
         let Place { file, line } = Place::parse(place)?;
         let text = is_learners(&file).then(|| read(&file))??;
         SourceLine::in_text(file, &text, line as usize)
@@ -59,7 +59,7 @@ impl SourceLine {
     }
 
     /// Names the function at `file:line`, or else that place.
-    pub fn name_of(place: &str) -> String {
+    pub(crate) fn name_of(place: &str) -> String {
         let function = SourceLine::at(place).and_then(|line| line.function);
         function.map_or(place.to_owned(), |function| format!("`{function}`"))
     }

@@ -57,7 +57,7 @@ fn a_line_knows_its_function_and_its_statement() {
     let text = "\
 impl A {
     fn early() {}
-    pub fn long(
+    pub(crate) fn long(
         &self,
     ) -> bool {
         fn inner() {}

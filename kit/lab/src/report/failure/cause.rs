@@ -20,7 +20,7 @@ const MAX_MESSAGE_CHARACTERS: usize = 300;
 /// Further rows of a section would hide those that matter, even on a large screen.
 const MAX_ROWS: usize = 10;
 
-pub fn diagnose(explanation: &Explanation, step: Option<&FailedStep>) -> Diagnosis {
+pub(crate) fn diagnose(explanation: &Explanation, step: Option<&FailedStep>) -> Diagnosis {
     let run = &explanation.run;
     let cause = run.failure_cause();
     let statement = Statement::of(run);
@@ -80,7 +80,7 @@ fn add_cause(diagnosis: &mut Diagnosis, run: &Run, explanation: &Explanation) ->
 }
 
 /// Adds the guesses at the lines of a wrong transition, and what that transition did.
-pub fn add_wrong_step(diagnosis: &mut Diagnosis, wrong: &Finding) {
+pub(crate) fn add_wrong_step(diagnosis: &mut Diagnosis, wrong: &Finding) {
     diagnosis.moment = Moment::WrongStep;
     let guesses = wrong.details.iter().filter(|detail| is_look_at(detail));
     for place in guesses.filter_map(|guess| guess.place.as_ref()) {
@@ -170,7 +170,7 @@ fn add_place_of_harm(diagnosis: &mut Diagnosis, run: &Run) {
 }
 
 /// Returns what the test has written below its message, or else the last output of its process.
-pub fn rest_of_message(run: &Run) -> Option<Section> {
+pub(crate) fn rest_of_message(run: &Run) -> Option<Section> {
     let is_new = |line: &&str| run.what.as_deref() != Some(line.trim());
     let mut lines: Vec<&str> = match &run.failed_at {
         Some(failed_at) => failed_at.shown_by.lines().collect(),

@@ -15,7 +15,11 @@ use course::{LabKind, MAKE, Part, RunRecord, Statement, seed_with_version};
 use explain::Kind;
 use trace::file;
 
-pub fn of(failure: &Failure, explanation: &Explanation, diagnosis: &Diagnosis) -> Vec<Section> {
+pub(crate) fn of(
+    failure: &Failure,
+    explanation: &Explanation,
+    diagnosis: &Diagnosis,
+) -> Vec<Section> {
     let run = failure.run;
     if run.open_task().is_some() || run.has_departed() {
         return Vec::new();

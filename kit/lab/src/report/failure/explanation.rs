@@ -15,7 +15,7 @@ use trace::file;
 /// How long the runner waits for an explanation before it looks for Ctrl-C.
 const PATIENCE: Duration = Duration::from_millis(500);
 
-pub struct Explanation {
+pub(crate) struct Explanation {
     /// The run, with the cause that its process has reported even if the runner has ended it.
     pub run: Run,
     pub findings: Vec<Finding>,
@@ -28,7 +28,7 @@ pub struct Explanation {
 }
 
 impl Explanation {
-    pub fn of(run: &Run) -> Explanation {
+    pub(crate) fn of(run: &Run) -> Explanation {
         if !run.files.as_ref().is_some_and(|kept| is_long(&kept.join(file::NAME))) {
             return Explanation::read(run.clone());
         }
@@ -46,15 +46,15 @@ impl Explanation {
     }
 
     /// Returns a text of the kit with short numbers, unless it is for a grade.
-    pub fn brief(&self, text: &str) -> String {
+    pub(crate) fn brief(&self, text: &str) -> String {
         if self.is_for_grade { text.to_owned() } else { with_short_numbers(text) }
     }
 
-    pub fn first(&self, kind: Kind) -> Option<&Finding> {
+    pub(crate) fn first(&self, kind: Kind) -> Option<&Finding> {
         self.findings.iter().find(|finding| finding.kind == kind)
     }
 
-    pub fn without_code(run: Run) -> Explanation {
+    pub(crate) fn without_code(run: Run) -> Explanation {
         // No source is found below a file.
         let sources = run.files.clone().unwrap_or_default().join(file::NAME);
         Explanation::of_kept(KeptRun { sources, ..KeptRun::of(run) })

@@ -8,7 +8,7 @@ use explain::Language;
 
 /// Whether the failure is a violation of an invariant on messages. A fact that does not fit its
 /// message is wrong in any protocol.
-pub fn may_explain(cause: &Cause) -> bool {
+pub(crate) fn may_explain(cause: &Cause) -> bool {
     let id = CauseId::from_id(&cause.id).filter(|id| *id != CauseId::FactsFitMessage);
     id.is_some_and(|id| id.group() == CauseGroup::Messages)
 }
@@ -26,7 +26,7 @@ pub(super) fn add_to(diagnosis: &mut Diagnosis, cause: &Cause) {
     diagnosis.remarks.extend(note(cause).map(|text| vec![(Label::Note, text)]));
 }
 
-pub fn in_hint(language: Language) -> &'static str {
+pub(crate) fn in_hint(language: Language) -> &'static str {
     language.choose(
         "If your protocol differs from the paper's on purpose, give its messages no facts, and \
          add RULES=optional (docs/what-the-tests-promise.md#facts).",

@@ -6,7 +6,7 @@ use course::{ActionKind, Race, RaceSearch, Run, ThreadAction, VariableChange};
 use viewer::diagnosis::{Moment, Pause, PauseAction};
 
 /// Adds a race or a spurious wake-up that is proven to be the cause. Returns whether there is one.
-pub fn add_cause(diagnosis: &mut Diagnosis, run: &Run) -> bool {
+pub(crate) fn add_cause(diagnosis: &mut Diagnosis, run: &Run) -> bool {
     match &run.race {
         Some(RaceSearch::Found(race)) => add_race(diagnosis, race, run),
         Some(RaceSearch::SpuriousWakeup(wait)) => add_spurious_wakeup(diagnosis, wait),
@@ -16,7 +16,7 @@ pub fn add_cause(diagnosis: &mut Diagnosis, run: &Run) -> bool {
 }
 
 /// Adds a pause that the failure needs, but that is not proven to be a race.
-pub fn add_pause(diagnosis: &mut Diagnosis, run: &Run) {
+pub(crate) fn add_pause(diagnosis: &mut Diagnosis, run: &Run) {
     let (pause, note) = match &run.race {
         Some(RaceSearch::OnePause(pause)) => (pause, None),
         Some(RaceSearch::WithoutLines(pause)) => (pause, Some(missing_lines())),
@@ -169,7 +169,7 @@ fn add_spurious_wakeup(diagnosis: &mut Diagnosis, wait: &ThreadAction) {
 }
 
 /// Returns everything that is known about the race, for the details of a report.
-pub fn in_full(run: &Run) -> Option<Section> {
+pub(crate) fn in_full(run: &Run) -> Option<Section> {
     let RaceSearch::Found(race) = run.race.as_ref()? else { return None };
     let mut section = Section::new(evidence(race, run));
     for action in [&race.before].into_iter().chain(&race.meanwhile).chain([&race.after]) {

@@ -30,7 +30,7 @@ const DECIDING_EVENTS: usize = 6;
 const RECENT: Duration = Duration::from_secs(1);
 
 #[derive(Default)]
-pub struct Scene {
+pub(crate) struct Scene {
     /// Everything, for the details of a report.
     pub all: Vec<Section>,
     /// Which servers are up, and the state of each.
@@ -42,7 +42,7 @@ pub struct Scene {
 }
 
 /// Returns the scene, if the run has events. A story takes the place of the last events.
-pub fn describe(kept: &KeptRun, findings: &[Finding]) -> Option<Scene> {
+pub(crate) fn describe(kept: &KeptRun, findings: &[Finding]) -> Option<Scene> {
     let has_story = findings.iter().any(|finding| finding.kind == Kind::Story);
     let progress = findings.iter().filter(|finding| finding.kind.is_about_progress());
     let cited: Vec<u64> = progress.flat_map(|it| &it.details).filter_map(|row| row.event).collect();

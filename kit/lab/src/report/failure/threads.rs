@@ -12,7 +12,7 @@ fn rows(run: &Run) -> impl Iterator<Item = &ThreadRow> {
 }
 
 /// Adds the threads that wait for each other in a cycle, if the test has failed for that reason.
-pub fn add_deadlock(diagnosis: &mut Diagnosis, run: &Run) -> bool {
+pub(crate) fn add_deadlock(diagnosis: &mut Diagnosis, run: &Run) -> bool {
     let cause = run.failure_cause();
     let deadlock = CauseId::Deadlock.as_str();
     // Threads may also form a cycle for a moment, while the test fails for another reason.
@@ -54,7 +54,7 @@ pub fn add_deadlock(diagnosis: &mut Diagnosis, run: &Run) -> bool {
 }
 
 /// If the test has waited in vain, quotes the lines that may have held up the servers.
-pub fn add_suspects(diagnosis: &mut Diagnosis, run: &Run) {
+pub(crate) fn add_suspects(diagnosis: &mut Diagnosis, run: &Run) {
     let cause = run.failure_cause();
     // No waiting thread explains a wrong result.
     let is_wrong_result = CauseId::from_id(&cause.id).is_some_and(is_wrong_result);
@@ -109,7 +109,7 @@ pub fn add_suspects(diagnosis: &mut Diagnosis, run: &Run) {
 }
 
 /// Returns the threads of Raft that wait for work, although their server has entries to apply.
-pub fn asleep_on(server: &str, run: &Run) -> Option<Section> {
+pub(crate) fn asleep_on(server: &str, run: &Run) -> Option<Section> {
     let is_in_raft =
         |row: &&ThreadRow| row.place.as_ref().is_some_and(|it| it.starts_with("raft/"));
     let is_asleep = |row: &&ThreadRow| row.is_of_server(server) && !row.waits_for_lock;
@@ -172,7 +172,7 @@ fn quote_locks(diagnosis: &mut Diagnosis, row: &ThreadRow, reason: Reason) {
 }
 
 /// Returns all waiting threads, for the details of a report.
-pub fn in_full(run: &Run) -> Option<Section> {
+pub(crate) fn in_full(run: &Run) -> Option<Section> {
     let table = &run.failed_at.as_ref()?.threads;
     let heading = say!(
         "these threads were waiting, which may be normal:",

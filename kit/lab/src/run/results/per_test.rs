@@ -18,7 +18,7 @@ const MAX_FAILURE_KINDS: usize = 50;
 /// The stored fields do not grow with the number of runs. The others describe only the current
 /// invocation.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
-pub struct TestResults<'c> {
+pub(crate) struct TestResults<'c> {
     pub name: String,
     pub mode: Mode,
     /// The numbers of the runs that finished. In simulation, the number is the seed.
@@ -49,7 +49,7 @@ pub struct TestResults<'c> {
 
 /// Failures that most likely have the same bug as their cause.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct FailureGroup {
+pub(crate) struct FailureGroup {
     /// One word for how the runs ended: `FAIL`, `PANIC`.
     pub word: String,
     /// The claim or message of the first of these failures, as reports print it.
@@ -65,7 +65,7 @@ pub struct FailureGroup {
 
 /// The shortest failure of a kind. It is the easiest to understand.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct ShortestFailure {
+pub(crate) struct ShortestFailure {
     /// The length of the run, then its seed or number. If two failures are equally long, the one
     /// with the lower number is kept.
     pub length: (u64, u64),
@@ -78,7 +78,7 @@ pub struct ShortestFailure {
 
 /// The scenario to which a hunt has shrunk its failure.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct ShrunkScenario {
+pub(crate) struct ShrunkScenario {
     /// The contents of its file.
     pub text: String,
     /// A seed with which it fails.
@@ -99,7 +99,7 @@ impl<'c> TestResults<'c> {
     }
 
     /// Panics if the results were read from a file, which may name tests of another course.
-    pub fn selected(&self) -> &SelectedTest<'c> {
+    pub(crate) fn selected(&self) -> &SelectedTest<'c> {
         self.selected.as_ref().expect("this invocation runs the test")
     }
 
@@ -163,7 +163,7 @@ impl<'c> TestResults<'c> {
 
     /// Decides about the retained run at `index`, which failed on a busy machine. Its repetition
     /// counts instead of it. Without a repetition that has a result, the failure counts.
-    pub fn resolve_busy_run(&mut self, index: usize, repetition: Option<Run>) {
+    pub(crate) fn resolve_busy_run(&mut self, index: usize, repetition: Option<Run>) {
         let decisive = repetition.as_ref().filter(|run| run.verdict.is_telling());
         let decisive = decisive.unwrap_or(&self.runs[index]).clone();
         self.busy -= 1;
@@ -178,7 +178,7 @@ impl<'c> TestResults<'c> {
         }
     }
 
-    pub fn merge(&mut self, other: TestResults) {
+    pub(crate) fn merge(&mut self, other: TestResults) {
         self.done.add_all(&other.done);
         self.failed += other.failed;
         self.busy += other.busy;
@@ -212,13 +212,13 @@ impl<'c> TestResults<'c> {
     }
 
     /// Counts the runs that say something about the solution.
-    pub fn counted_runs(&self) -> u64 {
+    pub(crate) fn counted_runs(&self) -> u64 {
         self.done.count() - self.busy
     }
 
     /// Returns the verdict on the test: the worst kind of result of its runs. A failure of any kind
     /// counts as `Fail`. Without a failure, the test is `Stopped` until `expected` runs have ended.
-    pub fn verdict(&self, expected: u32) -> RunVerdict {
+    pub(crate) fn verdict(&self, expected: u32) -> RunVerdict {
         let any = |matches: fn(RunVerdict) -> bool| {
             self.verdicts.iter().any(|(verdict, count)| *count > 0 && matches(*verdict))
         };
@@ -235,28 +235,28 @@ impl<'c> TestResults<'c> {
         }
     }
 
-    pub fn ended_runs(&self) -> usize {
+    pub(crate) fn ended_runs(&self) -> usize {
         self.verdicts.values().sum::<usize>() - self.runs_with(RunVerdict::Stopped)
     }
 
-    pub fn runs_not_passed(&self) -> usize {
+    pub(crate) fn runs_not_passed(&self) -> usize {
         self.ended_runs() - self.runs_with(RunVerdict::Pass) - self.runs_with(RunVerdict::Busy)
     }
 
     /// Returns the runs that count. A repetition replaces the run that it repeats, unless the
     /// repetition was stopped or could not run.
-    pub fn decisive_runs(&self) -> impl Iterator<Item = &Run> {
+    pub(crate) fn decisive_runs(&self) -> impl Iterator<Item = &Run> {
         let next = self.runs.iter().skip(1).map(Some).chain([None]);
         let says_more = |next: &Run| next.again && next.verdict.is_telling();
         let is_repeated = move |next: Option<&Run>| next.is_some_and(says_more);
         self.runs.iter().zip(next).filter(move |(_, next)| !is_repeated(*next)).map(|(run, _)| run)
     }
 
-    pub fn cpu(&self) -> Duration {
+    pub(crate) fn cpu(&self) -> Duration {
         self.runs.iter().map(|run| run.cpu).sum()
     }
 
-    pub fn runs_with(&self, verdict: RunVerdict) -> usize {
+    pub(crate) fn runs_with(&self, verdict: RunVerdict) -> usize {
         self.verdicts.get(&verdict).copied().unwrap_or(0)
     }
 }

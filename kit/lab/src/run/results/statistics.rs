@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
-pub struct Statistics {
+pub(crate) struct Statistics {
     count: u64,
     mean: f64,
     /// The sum of the squared distances from the mean.
@@ -12,11 +12,11 @@ pub struct Statistics {
 }
 
 impl Statistics {
-    pub fn add(&mut self, value: f64) {
+    pub(crate) fn add(&mut self, value: f64) {
         self.add_all(Statistics { count: 1, mean: value, squares: 0.0, most: value });
     }
 
-    pub fn add_all(&mut self, other: Statistics) {
+    pub(crate) fn add_all(&mut self, other: Statistics) {
         if other.count == 0 {
             return;
         }
@@ -30,7 +30,7 @@ impl Statistics {
     }
 
     /// Returns the mean, the standard deviation and the maximum, or `None` if there are no numbers.
-    pub fn summary(&self) -> Option<(f64, f64, f64)> {
+    pub(crate) fn summary(&self) -> Option<(f64, f64, f64)> {
         let others = self.count.checked_sub(1)?;
         let deviation = (self.squares / others.max(1) as f64).sqrt();
         Some((self.mean, deviation, self.most))

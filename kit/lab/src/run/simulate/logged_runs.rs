@@ -24,7 +24,7 @@ const MAX_QUICK_POINTS: u64 = 100_000;
 const STATE_LEAK_HINT: &str = "state leaks from one seed to the next, usually through a `static`";
 
 /// The result and the files of a seed that was simulated with its log.
-pub struct LoggedRun {
+pub(crate) struct LoggedRun {
     /// The files of the run. The caller decides whether to keep them.
     pub files: RunFiles,
     pub result: Run,
@@ -33,7 +33,7 @@ pub struct LoggedRun {
 impl Runner<'_> {
     /// Simulates the seeds in one process. The last seed is logged in full, or as `LOG`
     /// specifies. Returns `None` if all runs were stopped before it began.
-    pub fn simulate_with_log(
+    pub(crate) fn simulate_with_log(
         &self,
         selected: &SelectedTest,
         seeds: Seeds,
@@ -92,12 +92,16 @@ impl Runner<'_> {
     }
 
     /// Whether this runner has ended a run early, because two servers kept repeating an exchange.
-    pub fn was_cut_short(&self, run: &Run) -> bool {
+    pub(crate) fn was_cut_short(&self, run: &Run) -> bool {
         self.request.ends_repeats && run.failure_cause().is(CauseId::MessageStorm)
     }
 
     /// Whether a failed run is long because two servers keep repeating an exchange.
-    pub fn probe_for_repeats(mut self, selected: &SelectedTest, failure: &Run) -> io::Result<bool> {
+    pub(crate) fn probe_for_repeats(
+        mut self,
+        selected: &SelectedTest,
+        failure: &Run,
+    ) -> io::Result<bool> {
         if !is_slow_to_log(failure) {
             return Ok(false);
         }
@@ -107,7 +111,7 @@ impl Runner<'_> {
     }
 
     /// Whether the last of the seeds fails in a run that keeps no files.
-    pub fn fails_by_seed(&self, selected: &SelectedTest, seeds: Seeds) -> io::Result<bool> {
+    pub(crate) fn fails_by_seed(&self, selected: &SelectedTest, seeds: Seeds) -> io::Result<bool> {
         let run = self.simulate_without_log(selected, seeds)?;
         Ok(run.is_some_and(|run| run.verdict.is_failure()))
     }
@@ -215,7 +219,7 @@ impl Runner<'_> {
     }
 
     /// Simulates the seed again to keep its log. If the second run differs, a note says so.
-    pub fn keep_full_log(&self, selected: &SelectedTest, result: &mut Run) {
+    pub(crate) fn keep_full_log(&self, selected: &SelectedTest, result: &mut Run) {
         if let Err(error) = self.simulate_and_keep(selected, result) {
             let text = format!("could not save the run's files: {error}");
             result.notes.push(Note::new(NoteId::FilesNotSaved, text));
@@ -282,7 +286,7 @@ impl Runner<'_> {
     }
 }
 
-pub fn is_slow_to_log(run: &Run) -> bool {
+pub(crate) fn is_slow_to_log(run: &Run) -> bool {
     run.simulated.as_ref().and_then(|it| it.points).is_some_and(|it| it > MAX_QUICK_POINTS)
 }
 

@@ -19,7 +19,7 @@ const MIN_RUNS: u64 = 10;
 impl Runner<'_> {
     /// Searches for as long as a diagnosis can wait. The race may be that of another seed which
     /// fails like this simulated run.
-    pub fn find_race(
+    pub(crate) fn find_race(
         &self,
         selected: &SelectedTest,
         run: &Run,
@@ -28,7 +28,7 @@ impl Runner<'_> {
         self.find_race_within(selected, run, points_for(profile))
     }
 
-    pub fn find_race_thoroughly(
+    pub(crate) fn find_race_thoroughly(
         &self,
         selected: &SelectedTest,
         run: &Run,

@@ -23,7 +23,7 @@ pub(super) const THOROUGH_FACTOR: u32 = 10;
 impl Runner<'_> {
     /// Makes a stall on a very busy machine undecided, unless a simulation stalls too. A repetition
     /// cannot decide that, because a solution that stalls in a few runs would pass it.
-    pub fn settle_doubt(&self, selected: &SelectedTest, run: Run, profile: Profile) -> Run {
+    pub(crate) fn settle_doubt(&self, selected: &SelectedTest, run: Run, profile: Profile) -> Run {
         let is_doubtful = run.lateness.is_some_and(|delays| delays.leaves_doubt());
         if !run.verdict.is_failure() || !is_doubtful {
             return run;
@@ -40,7 +40,7 @@ impl Runner<'_> {
 
     /// Simulates the seeds from 0 on, for as long as a diagnosis can wait. Also returns the run of
     /// the seed that it has found.
-    pub fn search_seed(
+    pub(crate) fn search_seed(
         &self,
         selected: &SelectedTest,
         run: &Run,
@@ -51,7 +51,7 @@ impl Runner<'_> {
         ((tried > 0).then_some(SeedSearch { tried, found }), similar)
     }
 
-    pub fn search_seed_thoroughly(
+    pub(crate) fn search_seed_thoroughly(
         &self,
         selected: &SelectedTest,
         run: &Run,

@@ -19,7 +19,7 @@ const UNLABELLED_LINES: usize = 6;
 
 /// The parts of what a step test has printed about its failure.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub struct StepMessage {
+pub(crate) struct StepMessage {
     /// Where the test has failed, as `file:line:column`.
     pub place: Option<String>,
     /// Where the learner's code or the test itself has panicked, as `file:line`.
@@ -37,7 +37,7 @@ pub struct StepMessage {
 impl UnitFailure {
     /// Reads the message. A simulation lists its threads after the last label, and that list is
     /// left out.
-    pub fn message(&self) -> StepMessage {
+    pub(crate) fn message(&self) -> StepMessage {
         let mut message = StepMessage::default();
         let mut lines = self.output.lines().filter(|line| !line.trim().is_empty()).peekable();
         let place = lines.next_if(|line| without_column(line).is_some());
@@ -67,20 +67,20 @@ impl UnitFailure {
     }
 
     /// Returns the rule that the test's name states.
-    pub fn claim(&self) -> String {
+    pub(crate) fn claim(&self) -> String {
         let name = self.test.rsplit("::").next().unwrap_or_default();
         let name = name.trim_start_matches("step_");
         name.trim_start_matches(|it: char| it.is_ascii_digit() || it == '_').replace('_', " ")
     }
 
     /// Whether the test has described the failure. A panic may be due to any step.
-    pub fn is_explained(&self) -> bool {
+    pub(crate) fn is_explained(&self) -> bool {
         let has_labels = self.output.lines().any(|line| split_label(line).is_some());
         has_labels && !self.output.contains(CAUGHT_PANIC)
     }
 
     /// Returns the scenario that the message names.
-    pub fn scenario(&self) -> Option<&str> {
+    pub(crate) fn scenario(&self) -> Option<&str> {
         let (_, rest) = self.output.split_once("picture TEST=")?;
         rest.split(|letter: char| !letter.is_alphanumeric() && letter != '-').next()
     }
