@@ -152,9 +152,10 @@ impl Call {
     }
 
     fn ignore(&mut self, row: &Row, wanted: &str) {
-        Invalid::MustBe(wanted.to_owned()).report_as_ignored(row.name());
+        let name = row.names().find(|name| self.variables.contains_key(name)).unwrap_or(row.name());
+        Invalid::MustBe(wanted.to_owned()).report_as_ignored(name);
         self.values.retain(|value| value.row.id != row.id);
-        self.variables.remove(row.name());
+        self.variables.remove(name);
         if row.is_for_words {
             self.forget_words();
         }

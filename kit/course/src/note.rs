@@ -19,6 +19,8 @@ pub enum NoteId {
     HighCpu,
     SlowToSend,
     SlowToApply,
+    /// A leader has sent nothing to a follower, until that one started an election.
+    SilentLeader,
     StillRunningAfterKill,
     /// A thread failed, or a limit was exceeded, after the test's last check.
     FailureAfterKill,

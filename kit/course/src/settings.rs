@@ -62,7 +62,7 @@ table! { OF_TESTS:
         .flags_only_for("tests replays").always_inherited();
     MODES: Vec<Mode> = modes,
         row("MODE", "mode=", "stress hunt").flags_only_for("stress").always_inherited();
-    LOG: LogFilter = log_filter, row("LOG", "", "runs").always_inherited();
+    LOG: LogFilter = log_filter, row("LOG RUST_LOG", "", "runs").always_inherited();
     RULES: String = |it| one_of(it, "required optional"),
         row("RULES", "", "runs").always_inherited().risky();
     EVENTS: bool = switch, row("EVENTS", "", "runs").always_inherited();

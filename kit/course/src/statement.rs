@@ -35,6 +35,8 @@ impl Statement {
         let cause = run.failure_cause();
         let expected = CauseId::from_id(&cause.id).and_then(|id| Some((id, expectation(id)?)));
         let Some((id, expected)) = expected else { return Some(plain(message.to_owned())) };
+        let is_repeated = cause.value("repeated_append").is_some();
+        let expected = if is_repeated { "each append takes effect exactly once" } else { expected };
         // The results store only the whole message.
         let whole = || {
             let observed = run.after_claim(id.claim()).unwrap_or(message).to_owned();

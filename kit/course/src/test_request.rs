@@ -38,6 +38,7 @@ const RECORD: &str = "LAB_RECORD";
 const FOLLOW: &str = "LAB_FOLLOW";
 const SHRINK: &str = "LAB_SHRINK";
 const RACE_POINTS: &str = "LAB_RACE_POINTS";
+const PATHS: &str = "LAB_PATHS";
 const SCENARIO: &str = "LAB_SCENARIO";
 const RULES: &str = "RULES";
 const EVENTS: &str = "EVENTS";
@@ -108,6 +109,8 @@ pub struct TestRequest {
     /// `LAB_RACE_POINTS`: if set, the process reports no run. It spends up to this many scheduling
     /// points to find out whether the seed's failure is a race.
     pub race_points: Option<u64>,
+    /// `LAB_PATHS`: the folder with the leads whose paths the process should find.
+    pub paths: Option<PathBuf>,
     /// `LAB_SCENARIO`, set by users of `cargo test`: the file with the scenario that a hunt plays
     /// instead of generating one.
     pub scenario: Option<PathBuf>,
@@ -265,6 +268,7 @@ impl TestRequest {
             (FOLLOW, path(&self.follow)),
             (SHRINK, path(&self.shrink)),
             (RACE_POINTS, text(self.race_points)),
+            (PATHS, path(&self.paths)),
             (SCENARIO, path(&self.scenario)),
         ];
         before.into_iter().chain(settings).chain(after)

@@ -21,9 +21,6 @@ pub struct Finding {
     pub step: Option<Moment>,
     /// The ids of the catalogue's mistakes that fit, the most likely first.
     pub mistakes: Vec<&'static str>,
-    /// The names of the servers whose threads matter. Empty if those of any server may.
-    #[serde(skip)]
-    pub servers: Vec<String>,
     /// Whether a wrong step is the very violation that the failure's message states. It then only
     /// adds the state in which that has happened.
     #[serde(skip)]
@@ -101,7 +98,6 @@ impl Finding {
             details: Vec::new(),
             step: None,
             mistakes: Vec::new(),
-            servers: Vec::new(),
             restates_failure: false,
         }
     }

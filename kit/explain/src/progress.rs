@@ -133,11 +133,7 @@ fn last_wait(history: &History<'_>) -> Option<Finding> {
             replication::describe(history, spell)
         }
     };
-    let mut servers = vec![history.name(spell.server)];
-    if spell.wait != Wait::Apply {
-        servers.push(history.name(spell.leader));
-    }
-    Some(Finding { servers, ..finding })
+    Some(finding)
 }
 
 impl Finding {
@@ -153,11 +149,5 @@ impl Finding {
         if let Some(row) = self.details.last_mut() {
             row.event = event.map(|event| event.number);
         }
-    }
-
-    /// Whether this says that a server does not pass on an entry, so that even its threads which
-    /// seem idle have work to do.
-    pub fn has_work_for_idle_threads(&self) -> bool {
-        self.kind == Kind::Stuck && self.id == "entry-not-applied"
     }
 }

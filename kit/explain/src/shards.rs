@@ -55,8 +55,7 @@ pub(crate) fn find(evidence: &Evidence<'_>, wanted: Option<Wanted>) -> Option<(C
     if stuck.is_some() {
         add_mistakes(&mut finding, &chain, &groups);
     }
-    finding.servers = chain.last_groups().iter().flat_map(|it| groups.names(*it)).collect();
-    let servers = finding.servers.clone();
+    let servers = Vec::from_iter(chain.last_groups().iter().flat_map(|it| groups.names(*it)));
     let is_last = |status: &&String| servers.iter().any(|it| status.split(' ').next() == Some(it));
     for status in failed_at.leader_statuses.iter().filter(is_last) {
         let text = sentence!("verbatim", text = shortened(status));

@@ -184,8 +184,6 @@ fn story_of_subject<'t>(
     Story { heading: wait.heading, rows }
 }
 
-impl Finding {}
-
 impl Story<'_> {
     /// Sorts the rows by their events. The first rule that names an event describes it.
     fn into_finding(self) -> Finding {

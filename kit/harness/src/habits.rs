@@ -18,6 +18,7 @@ mod callers;
 mod delays;
 mod encoding;
 mod locked_waits;
+mod silence;
 mod spinning;
 mod traffic;
 
@@ -40,6 +41,7 @@ pub(crate) struct Habits {
     traffic: traffic::Traffic,
     points: spinning::Points,
     delays: delays::Delays,
+    silence: silence::Silence,
     encoding: encoding::Encoding,
     locked_waits: SortedMap<LockedWait, callers::Uses>,
     /// Whether clients have worked as fast as the machine allows, so that no count is usual.
@@ -83,6 +85,7 @@ impl RunContext {
         let (habits, usual) = (self.habits.lock(), Usual::of_this_test());
         let mut notes = locked_waits::notes(&habits.locked_waits);
         notes.extend(habits.delays.notes());
+        notes.extend(habits.silence.note());
         if !habits.is_over_budget {
             notes.extend(habits.traffic.note(usual).filter(|_| !habits.has_unpaced_clients));
             notes.extend(habits.points.note(usual, habits.traffic.calls()));

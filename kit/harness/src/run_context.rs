@@ -10,6 +10,7 @@ use crate::failing::{Findings, Storyteller};
 use crate::graded::PassedChecks;
 use crate::habits::Habits;
 use crate::log::ShownTerms;
+use crate::paths::Paths;
 use crate::views::ViewRecording;
 use crate::waiting_threads::FramesOfRows;
 use course::{Playback, Reached};
@@ -46,6 +47,8 @@ pub(crate) struct RunContext {
     pub(crate) milestones: Option<Arc<Mutex<Vec<EventKind>>>>,
     /// What the solution's threads have done, if a search for a race wants that.
     pub(crate) accesses: Option<Mutex<Accesses>>,
+    /// The steps of the solution's threads, if the runner has asked for paths.
+    pub(crate) paths: Mutex<Option<Paths>>,
     /// Set when the story of the test is over.
     pub(crate) passed_checks: Mutex<Option<PassedChecks>>,
     /// The callers of the threads that waited long when the run failed.

@@ -7,7 +7,7 @@
 use crate::language::say;
 use crate::report::console::Console;
 use crate::report::diagnosis::Label;
-use crate::report::failure::{Failure, Report};
+use crate::report::failure::{Failure, Report, leads_of};
 use crate::report::failures;
 use crate::run::artifacts::RunId;
 use crate::run::interrupt::{Interrupt, was_interrupted};
@@ -81,7 +81,10 @@ impl Inquiry<'_> {
             if run.simulated.is_none() && self.may_examine(run) {
                 // Without the replay, the report has the last events.
                 let runner = &runner;
-                scope.spawn(move || runner.complete_files(selected, &recorded).is_ok());
+                scope.spawn(move || {
+                    let _ = runner.complete_files(selected, &recorded);
+                    self.follow(&recorded);
+                });
             }
             self.examine(run)
         });
@@ -97,8 +100,12 @@ impl Inquiry<'_> {
         let Some(similar) = similar.and_then(|similar| self.keep(similar, run)) else {
             return (own, None);
         };
+        if similar.race.is_none() {
+            self.follow(&similar);
+        }
         let mut simulated = describe(&similar);
-        if !simulated.diagnosis.has_suspect() {
+        let has_first_path = simulated.diagnosis.has_path() && !own.diagnosis.has_path();
+        if !simulated.diagnosis.has_suspect() && !has_first_path {
             let _ = run.files.as_ref().map(|kept| built.artifacts.point_latest_at(kept));
             return (own, None);
         }
@@ -137,7 +144,10 @@ impl Inquiry<'_> {
         }
         let runner = session.runner(built);
         if run.simulated.is_some() {
-            run.race = runner.find_race(selected, run, built.profile);
+            run.race = thread::scope(|scope| {
+                scope.spawn(|| self.follow(run));
+                runner.find_race(selected, run, built.profile)
+            });
             return None;
         }
         let (search, similar) = runner.search_seed(selected, run, built.profile);
@@ -148,6 +158,13 @@ impl Inquiry<'_> {
             None => run.record_file().map(|_| RaceSearch::Unfinished),
         };
         similar
+    }
+
+    /// Adds the paths of the failure to the files of a run. Without them, the report says less.
+    pub(crate) fn follow(&self, run: &Run) {
+        if !run.is_over_budget() && !run.needs_earlier_seeds && !run.failure_cause().is_panic() {
+            let _ = self.session.runner(self.built).keep_paths(self.selected, run, leads_of(run));
+        }
     }
 
     fn may_run(&self) -> bool {

@@ -1,10 +1,13 @@
 //! Puts the findings of a failed run into words, and reads the evidence of a kept run.
 
+use crate::report::failure::path::caller;
 use crate::run::artifacts::OUTCOME_FILE;
 use course::{Run, RunVerdict, SeedLog, root};
 use explain::{Evidence, Finding, Kind, Language};
 use std::path::{Path, PathBuf};
 use trace::file::{self, Trace};
+use trace::paths::{self, PathStep, ThreadPath};
+use trace::states::Record;
 
 mod full_file;
 mod skim;
@@ -17,6 +20,7 @@ pub(crate) struct KeptRun {
     pub trace: Option<Trace>,
     /// Whether the trace lacks events that its file has.
     pub is_skimmed: bool,
+    pub paths: Vec<ThreadPath>,
     pub sources: PathBuf,
 }
 
@@ -34,8 +38,10 @@ impl KeptRun {
         let skimmed = skimmed.or_else(|| full_file::read(path.as_ref()?, &run));
         let is_skimmed = skimmed.is_some();
         let trace = skimmed.or_else(|| read_events(&path?));
-        let trace = trace.filter(|trace| !trace.events.is_empty());
-        KeptRun { run, trace, is_skimmed, sources: root().to_owned() }
+        let mut trace = trace.filter(|trace| !trace.events.is_empty());
+        let paths = run.files.as_deref().map(paths::read).unwrap_or_default();
+        trace.iter_mut().for_each(|trace| name_callers(trace, &paths));
+        KeptRun { run, trace, is_skimmed, paths, sources: root().to_owned() }
     }
 
     /// Returns the run in this folder, if the test's process reported one.
@@ -59,6 +65,22 @@ impl KeptRun {
             trace: self.trace.as_ref(),
             folder: self.run.files.as_deref(),
             sources: &self.sources,
+        }
+    }
+}
+
+/// A transition knows only the lines that have taken its locks, which may be in a wrapper. Its path
+/// knows their callers.
+pub(crate) fn name_callers(trace: &mut Trace, paths: &[ThreadPath]) {
+    let Some(path) = paths.first() else { return };
+    for record in &mut trace.states {
+        let Record::Step(step) = record else { continue };
+        for place in step.places.iter_mut().filter(|_| Some(step.at) == path.lead.transition) {
+            let has_lock = |it: &&PathStep| it.at <= step.at && it.stack.contains(place);
+            let locking = path.steps.iter().find(has_lock).map(|it| &it.stack);
+            let outer =
+                locking.and_then(|stack| Some(&stack[stack.iter().position(|it| it == place)?..]));
+            *place = outer.and_then(caller).map_or(place.clone(), |line| line.place());
         }
     }
 }

@@ -11,6 +11,7 @@ pub(crate) mod load;
 mod long_wait;
 pub(crate) mod marks;
 pub(crate) mod origin;
+mod paths;
 pub(crate) mod process;
 pub(crate) mod profile;
 pub(crate) mod ranges;

@@ -114,8 +114,9 @@ impl<'s> Session<'s> {
         Profile::of(self.arguments, &self.tests)
     }
 
-    /// Checks the topics in `LOG`, then builds the test binaries.
+    /// Checks the dependencies and the topics in `LOG`, then builds the test binaries.
     pub(crate) fn build(&self, profile: Profile) -> Result<BuildOutput> {
+        crate::dependencies::warn(root());
         if let Some(filter) = &self.arguments.request.log_filter {
             log_topics::check(filter, root())?;
         }

@@ -192,7 +192,9 @@ impl ShrinkSearch<'_> {
         notes.extend(on_race.map(Section::new));
         let again = command_to_reproduce(selected, smaller);
         notes.push(Section::new("this repeats the smaller run:").with_text_to_copy(again));
-        let step = Inquiry { session, built, selected }.failed_step();
+        let inquiry = Inquiry { session, built, selected };
+        inquiry.follow(smaller);
+        let step = inquiry.failed_step();
         let failure = Failure { step: step.as_ref(), ..Failure::new(selected, smaller) };
         let screen = session.screen();
         let diagnosis = failure.report(screen.width).diagnosis;

@@ -1,6 +1,6 @@
 //! Tells the log and the picture which step is wrong, and guesses the line of each change.
 
-use crate::findings::run_in;
+use crate::findings::{name_callers, run_in};
 use course::SortedMap;
 use explain::{Observed, Solution};
 use std::cell::RefCell;
@@ -66,6 +66,7 @@ fn wrong_step(trace: &mut Trace, folder: &Path) -> Option<Step> {
     if trace.states.is_empty() {
         return None;
     }
+    name_callers(trace, &trace::paths::read(folder));
     match judge(&trace.header, &trace.events, &trace.states) {
         Judgement::Departs { departures, until, .. } => {
             let run = run_in(folder)?;

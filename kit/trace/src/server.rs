@@ -1,6 +1,6 @@
 //! The state of a server as events show it, for the failure report, the picture and the situations.
 
-use crate::{Entries, Incarnation, Log};
+use crate::{Incarnation, Log};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -90,30 +90,5 @@ impl fmt::Display for Role {
             Role::Candidate => "candidate",
             Role::Leader => "leader",
         })
-    }
-}
-
-/// Prints the most important fields: `t5 leader, log to 7 (t5), commit 6, applied 6`. The
-/// alternate form, `{:#}`, leaves out `applied`.
-impl fmt::Display for Server {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if !self.is_up && self.term == 0 {
-            // The server crashed before the first event that is known.
-            return formatter.write_str("crashed");
-        }
-        write!(formatter, "t{} ", self.term)?;
-        match self.is_up {
-            true => write!(formatter, "{}", self.role)?,
-            false => formatter.write_str("crashed")?,
-        }
-        if self.is_up && !self.is_connected {
-            formatter.write_str(", disconnected")?;
-        }
-        write!(formatter, ", log to {}", self.log.last())?;
-        if self.log.last() > 0 {
-            write!(formatter, " (t{})", self.log.last_term())?;
-        }
-        write!(formatter, ", commit {}", self.commit)?;
-        if formatter.alternate() { Ok(()) } else { write!(formatter, ", applied {}", self.applied) }
     }
 }

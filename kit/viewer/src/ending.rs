@@ -14,6 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Range, RangeInclusive};
 use std::time::Duration;
 use trace::file::{Header, Trace};
+use trace::states::Record;
 use trace::{Entries as _, Event, EventKind, Failure, Role, Server};
 
 mod lines;
@@ -36,6 +37,9 @@ const MAX_NEEDED_LINES: usize = 30;
 pub struct RunEnding {
     /// The servers at the failure.
     pub servers: Vec<Server>,
+    /// For each server: whether its view has shown its state at the failure. Otherwise, its log is
+    /// only what its messages have shown, and its commit index is not known.
+    pub is_viewed: Vec<bool>,
     /// For each server: since when it has been down or disconnected, if it is.
     pub away_since: Vec<Option<Duration>>,
     /// The groups of a sharded service at the failure, and their shards.
@@ -122,8 +126,12 @@ impl RunEnding {
         scenario.iter().filter(is_needed).for_each(|event| shown.see(event));
         let mut views = Views::new(trace, None);
         scenario.iter().for_each(|event| views.skip_to(event));
-        let servers = shown.cluster.servers.iter().enumerate();
-        let servers = servers.map(|(number, server)| views.correct(number, server)).collect();
+        let is_outdated = matches!(trace.states.last(), Some(Record::End { is_early: true, .. }));
+        let corrected = |(number, server): (usize, &Server)| match is_outdated {
+            true => (server.clone(), false),
+            false => (views.correct(number, server), views.shows(number, server)),
+        };
+        let (servers, is_viewed) = shown.cluster.servers.iter().enumerate().map(corrected).unzip();
         let shards = shown.cluster.shards.clone();
         let away_since = shown.away_since.clone();
         shutdown.iter().for_each(|event| shown.see(event));
@@ -154,6 +162,7 @@ impl RunEnding {
         let is_whole = crate::gaps::is_whole(events);
         RunEnding {
             servers,
+            is_viewed,
             shards,
             away_since,
             lost: is_whole.then(|| scenario.iter().filter(lost).count()),

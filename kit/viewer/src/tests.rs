@@ -70,7 +70,7 @@ fn actual_value(trace: &Trace, first: &str, rest: &str) -> String {
                     Some("matched") => format!("matched {:?}", server.matched),
                     Some("members") => format!("members {:?}", server.members),
                     Some("next") => format!("next {:?}", server.next),
-                    _ => server.to_string(),
+                    _ => described(server),
                 }
             }
             None => cluster.shards.groups()[&name.parse().expect("a group")].to_string(),
@@ -100,7 +100,7 @@ fn ended(trace: &Trace, first: &str, rest: &str) -> String {
         ("lost:", _) => return format!("{:?}", ending.lost),
         ("servers", "up") => joined(ending.servers.iter().map(|it| it.is_up.to_string())),
         ("servers", "away") => joined(ending.away_since.iter().map(|it| format!("{it:?}"))),
-        ("servers", _) => joined(ending.servers.iter().map(ToString::to_string)),
+        ("servers", _) => joined(ending.servers.iter().map(described)),
         (_, room) => {
             let room = room.parse().expect("the number of events");
             joined(ending.last(room).into_iter().map(moment))
@@ -119,4 +119,18 @@ fn a_server_that_the_cluster_does_not_have_changes_nothing() {
     trace.header.servers = 2;
     let mut cluster = ClusterState::new(&trace.header);
     assert_eq!(trace.events.last().map(|event| cluster.see(event)), Some(EventEffects::default()));
+}
+
+/// `t5 leader, log to 7 (t5), commit 6, applied 6`
+pub(crate) fn described(server: &trace::Server) -> String {
+    use trace::Entries as _;
+    let trace::Server { term, role, log, commit, applied, .. } = server;
+    let role = match (server.is_up, server.is_connected) {
+        (false, _) if *term == 0 => return String::from("crashed"),
+        (false, _) => String::from("crashed"),
+        (true, false) => format!("{role}, disconnected"),
+        (true, true) => role.to_string(),
+    };
+    let of_last = if log.last() > 0 { format!(" (t{})", log.last_term()) } else { String::new() };
+    format!("t{term} {role}, log to {}{of_last}, commit {commit}, applied {applied}", log.last())
 }

@@ -177,6 +177,11 @@ impl<'t> Views<'t> {
         }
         server
     }
+
+    /// Whether this incarnation's view has shown a state.
+    pub(crate) fn shows(&self, number: usize, server: &Server) -> bool {
+        self.latest[number].is_some_and(|(shown_by, _)| shown_by.number == server.life)
+    }
 }
 
 /// Corrects these servers by their views at this event. A server whose view shows no log is `None`.
@@ -184,8 +189,8 @@ pub fn as_viewed(trace: &Trace, at: &Event, servers: &[Server]) -> Vec<Option<Se
     let mut views = Views::new(trace, None);
     views.skip_to(at);
     let correct = |(number, server): (usize, &Server)| {
-        views.latest[number].filter(|(shown_by, _)| shown_by.number == server.life)?;
-        views.provided.contains(&Variable::Log).then(|| views.correct(number, server))
+        let shows_log = views.shows(number, server) && views.provided.contains(&Variable::Log);
+        shows_log.then(|| views.correct(number, server))
     };
     servers.iter().enumerate().map(correct).collect()
 }

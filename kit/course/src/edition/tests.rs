@@ -243,6 +243,6 @@ proptest! {
     #[test]
     fn any_table_is_read_or_refused(piece in piece(), at in 0..THIRD.len()) {
         let table = [&THIRD[..at], piece, &THIRD[at + 1..]].concat();
-        prop_assert!(third(&table).err().is_none_or(|error| error.message.starts_with("editions/")));
+        prop_assert!(third(&table).err().is_none_or(|it| it.message.starts_with("editions/")));
     }
 }

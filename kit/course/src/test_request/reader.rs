@@ -30,7 +30,8 @@ impl VariableReader<'_> {
         let count = |text: &str| text.parse().map_err(|_| "a whole number from 1 to 4294967295");
         let seed = |text: &str| text.parse().map_err(|_| "a whole number below 2^64");
         let (is_child, hosts) = (self.raw(CHILD).is_some(), self.text(HOST));
-        let unset = if is_child || hosts.is_some() { Mode::default() } else { mode_of_parent };
+        let is_started_by_kit = is_child || hosts.is_some();
+        let unset = if is_started_by_kit { Mode::default() } else { mode_of_parent };
         let mode = self.setting(&settings::MODE.row).unwrap_or(unset);
         let from_user = TestRequest {
             mode,
@@ -46,7 +47,9 @@ impl VariableReader<'_> {
             events: self.setting(&settings::EVENTS.row) == Some(true),
             every_seed: self.raw(EVERY_SEED).is_some_and(|it| settings::switch(&it) != Ok(false)),
             views: self.value(VIEWS, Views::from_word).unwrap_or_default(),
-            log_filter: self.setting(&settings::LOG.row),
+            // The runner has already decided what `RUST_LOG` means for its children.
+            log_filter: self
+                .setting_among(&settings::LOG.row, if is_started_by_kit { 1 } else { 2 }),
             log_file: self.path(LOG_FILE),
             scenario: self.path(SCENARIO),
             ..TestRequest::default()
@@ -67,6 +70,7 @@ impl VariableReader<'_> {
                 record: self.path(RECORD),
                 follow: self.path(FOLLOW),
                 shrink: self.path(SHRINK),
+                paths: self.path(PATHS),
                 race_points: self.value(RACE_POINTS, |text| text.parse().map_err(|_| "a number")),
                 ..from_user
             },
@@ -109,7 +113,13 @@ impl VariableReader<'_> {
     }
 
     fn setting<T: 'static>(&mut self, row: &Row) -> Option<T> {
-        row.read(&self.raw(row.name())?).map_err(|why| self.ignored.push((row.name(), why))).ok()
+        self.setting_among(row, 1)
+    }
+
+    /// Reads the first of the row's first `count` names that is set.
+    fn setting_among<T: 'static>(&mut self, row: &Row, count: usize) -> Option<T> {
+        let (name, value) = row.names().take(count).find_map(|it| Some((it, self.raw(it)?)))?;
+        row.read(&value).map_err(|why| self.ignored.push((name, why))).ok()
     }
 
     fn seeds(&mut self, mode: Mode) -> Option<Seeds> {

@@ -66,6 +66,7 @@ fn full() -> TestRequest {
         follow: Some(PathBuf::from("/earlier/choices.txt")),
         shrink: Some(PathBuf::from("/smaller")),
         race_points: Some(1000),
+        paths: Some("paths".into()),
         scenario: Some(PathBuf::from("/scenario.txt")),
     }
 }
@@ -91,6 +92,7 @@ fn what_is_written_is_read_back() {
         follow: None,
         shrink: None,
         race_points: None,
+        paths: None,
         ..full()
     };
     let nothing = TestRequest::default();

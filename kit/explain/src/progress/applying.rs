@@ -2,7 +2,7 @@
 
 use super::exchange::Exchange;
 use super::history::History;
-use super::waits::Spell;
+use super::waits::{Spell, is_present};
 use crate::{Finding, Kind, sentence};
 use trace::{Append, Entries as _, Event, EventKind};
 
@@ -74,6 +74,10 @@ pub(super) fn nothing_pending(history: &History<'_>) -> Finding {
     let elected = last(|what| matches!(what, EventKind::Said { leads: true, .. }));
     let seen = sentence!("nothing-applied", since = received.unwrap_or(&history.events[0]).at);
     let mut finding = Finding::new(Kind::Stuck, "nothing-applied", seen);
+    // The last delivery to a service that is behind says more than that to any other.
+    let present = history.group.clone().filter(|it| is_present(&history.servers[*it]));
+    let slowest = present.min_by_key(|it| history.servers[*it].applied);
+    let received = slowest.and_then(|it| history.last_of(it, is_received)).or(received);
     let events: Vec<&Event> = [received, started, elected].into_iter().flatten().collect();
     history.add_rows(&events, &[], &mut finding);
     if let Some(number) = elected.and_then(|event| event.what.server())

@@ -12,6 +12,11 @@ use trace::FactKind;
 /// Calls are followed to this depth.
 const MAX_DEPTH: usize = 7;
 
+const MESSAGES: [FactKind; 6] = {
+    use FactKind::*;
+    [RequestVote, Vote, AppendEntries, Appended, InstallSnapshot, Installed]
+};
+
 const CONDVAR_WAITS: [&str; 6] =
     ["wait", "wait_for", "wait_until", "wait_while", "wait_timeout", "wait_timeout_while"];
 
@@ -58,11 +63,11 @@ impl Solution {
         if !roots.is_empty() {
             return self.reach(roots);
         }
-        self.reach(
-            self.handler(observed.message, Some(observed))
-                .into_iter()
-                .flat_map(|own| self.body(own)),
-        )
+        // Behind a wrapper around a lock, only a message shows which function has run.
+        let is_of_owner = self.starts(observed).any(|start| self.statement(start).has("show"));
+        let is_known = is_of_owner || observed.message.is_some();
+        let handler = self.handler(observed.message, Some(observed)).filter(|_| is_known);
+        self.reach(handler.into_iter().flat_map(|own| self.body(own)))
     }
 
     /// Returns the line that has taken a step's lock, unless all steps pass that line.
@@ -97,7 +102,14 @@ impl Solution {
             let fit = (message.min(1), changes.iter().filter(writes).count(), message);
             (fit, std::cmp::Reverse(reach.statements.len()))
         };
-        let is_code = |function: &usize| !self.functions[*function].name.contains("fact");
+        // The handler of another message has not run.
+        let handles_other = |function: usize| {
+            let takes = |kind: &FactKind| self.fit_to_message(function, *kind) == 2;
+            MESSAGES.iter().any(takes)
+                && !message.iter().any(|it| self.fit_to_message(function, *it) > 0)
+        };
+        let is_code =
+            |own: &usize| !self.functions[*own].name.contains("fact") && !handles_other(*own);
         let best = (0..self.functions.len())
             .filter(is_code)
             .map(|function| (fit(function), function))

@@ -114,11 +114,17 @@ fn polls<'t>(timeline: &Timeline<'t>, last: &Operation<'t>) -> Row<'t> {
 
 /// Adds what an operation has not waited for.
 fn with_remark(timeline: &Timeline<'_>, operation: &Operation<'_>, row: Sentence) -> Sentence {
-    let last = timeline.last_attempt(operation).filter(|_| operation.returned.is_some());
-    let Some(last) = last else { return row };
+    let is_unanswered = match timeline.last_attempt(operation) {
+        Some(last) => {
+            last.fate() != Fate::Answered || operation.event().number < last.event().number
+        }
+        None => operation.called.at >= timeline.complete_since,
+    };
     match timeline.answer(operation) {
         Some(answer) if lacks_round(timeline, answer) => sentence!("story-without-round", row),
-        None if last.fate() != Fate::Answered => sentence!("story-without-reply", row),
+        None if is_unanswered && operation.returned.is_some() => {
+            sentence!("story-without-reply", row)
+        }
         _ => row,
     }
 }

@@ -131,7 +131,7 @@ fn a_key_that_is_not_served_has_the_moves_and_restarts_of_its_shard() {
         {retries}client 1 -> G2.0 KV.Use arrived | Get"#
     );
     let expected = [
-        "of key \"k2\" in shard 0, which G2 owns in configuration 2. Repeating: client 1 keeps \
+        "of key \"k2\" in shard 0, which G2 owns in configuration 2. In a loop: client 1 keeps \
          asking",
         r#"client 1: put "k2" "v" at version 0 returns Ok"#,
         "client 2 to G1.1: Freeze{shard: 0, number: 2} -> Keys",

@@ -65,6 +65,8 @@ pub(crate) struct TrafficWatcher {
     context: Weak<RunContext>,
     /// True only in the simulated tests of part 2B, whose disks and services are never slow.
     measures_delays: bool,
+    /// True only in the simulated tests of Raft itself.
+    watches_silence: bool,
 }
 
 impl Watcher for TrafficWatcher {
@@ -73,6 +75,11 @@ impl Watcher for TrafficWatcher {
             && let Some(context) = self.context.upgrade()
         {
             context.habits.lock().delays.see(&event.what, event.at);
+        }
+        if self.watches_silence
+            && let Some(context) = self.context.upgrade()
+        {
+            context.habits.lock().silence.see(&event.what, event.at);
         }
         match &event.what {
             EventKind::Sent { call, .. } => self.on_sent(call, event.at),
@@ -107,7 +114,8 @@ impl TrafficWatcher {
         let has_usual_traffic = current().is_some_and(|it| it.usual.rpcs > 0);
         let context = Arc::downgrade(&RunContext::current());
         let measures_delays = is_replication && has_usual_traffic && world::simulated();
-        TrafficWatcher { testbed, groups, context, measures_delays }
+        let watches_silence = world::simulated() && !Usual::of_this_test().has_service;
+        TrafficWatcher { testbed, groups, context, measures_delays, watches_silence }
     }
 
     fn on_sent(&self, call: &Arc<Call>, at: Duration) -> Option<Reaction> {

@@ -114,6 +114,7 @@ pub(crate) fn request(call: &Call) -> Result<TestRequest> {
         role: Role::Child,
         time_limit_seconds: time_limit.or(Some(TIME_LIMIT_SECONDS)),
         memory_mib: call.get(settings::MEMORY).or(request.memory_mib).or(Some(MEMORY_MIB)),
+        log_filter: call.get(settings::LOG),
         log_file: None,
         scenario: None,
         ..request

@@ -61,6 +61,8 @@ pub(crate) enum Reason {
     /// The kit has observed that the failure needs this line.
     Cause,
     Guess,
+    /// The line has run on the way to the failure, and may be correct.
+    Seen,
     /// The failure showed here, but the line may be correct.
     Harm,
 }
@@ -123,10 +125,23 @@ impl Diagnosis {
         reason: Reason,
         text: impl Into<String>,
     ) {
-        let Some(line) = SourceLine::at(place) else { return };
-        if self.quotes.iter().all(|quote| quote.line != line) {
-            self.quotes.push(Quote { line, reason, text: text.into(), moment });
+        if let Some(line) = SourceLine::at(place) {
+            self.add_quote(Quote { line, reason, text: text.into(), moment });
         }
+    }
+
+    pub(crate) fn quote_line(&mut self, line: SourceLine, reason: Reason, text: String) {
+        self.add_quote(Quote { line, reason, text, moment: Moment::Failure });
+    }
+
+    fn add_quote(&mut self, quote: Quote) {
+        if self.quotes.iter().all(|known| known.line != quote.line) {
+            self.quotes.push(quote);
+        }
+    }
+
+    pub(crate) fn has_path(&self) -> bool {
+        self.quotes.iter().any(|quote| quote.reason == Reason::Seen)
     }
 
     /// Whether the kit has observed that the failure needs a quoted line.
@@ -136,7 +151,7 @@ impl Diagnosis {
 
     /// Whether a quoted line is a cause, or at least a guess.
     pub(crate) fn has_suspect(&self) -> bool {
-        self.quotes.iter().any(|quote| quote.reason != Reason::Harm)
+        self.quotes.iter().any(|quote| quote.reason <= Reason::Guess)
     }
 }
 

@@ -39,8 +39,12 @@ pub(crate) fn describe_missing(results: &Results) -> String {
         let lines = wrapped(&text, terminal::width(), ["warning ", "        "]);
         if facts.is_empty() { String::new() } else { lines.join("\n") + "\n" }
     };
-    warning(true, "see docs/the-kit.md#what-a-message-says")
-        + &warning(false, "use ShardRecorder (docs/what-the-tests-promise.md)")
+    warning(true, "a fact tells the kit what a message says (docs/the-kit.md#what-a-message-says)")
+        + &warning(
+            false,
+            "report each step with a shard to the ShardRecorder that the \
+             server is given (docs/what-the-tests-promise.md)",
+        )
 }
 
 fn to_paste(rpcs: &[&str]) -> String {

@@ -2,6 +2,7 @@
 //! every fact. The whole report begins with the details, because a terminal shows only the end of a
 //! long output.
 
+use crate::findings::KeptRun;
 use crate::language::say;
 use crate::report::color::Colors;
 use crate::report::diagnosis::{Diagnosis, Label, Section, command_line, draw_sections};
@@ -21,7 +22,9 @@ use std::path::Path;
 mod cause;
 mod details;
 mod explanation;
+mod leads;
 pub(crate) mod own_protocol;
+pub(crate) mod path;
 mod race;
 mod scene;
 #[cfg(test)]
@@ -134,6 +137,12 @@ impl<'f> Failure<'f> {
         {
             diagnosis.remark(Label::Note, say!("it failed during {step}", "失败发生在 {step}"));
         }
+        let SelectedTest { part, test } = self.selected;
+        // The heading often has no room for the title, and no page of the course explains it.
+        if part.is_beyond() {
+            let title = &test.title;
+            diagnosis.remark(Label::Note, say!("the test: {title}", "这个测试：{title}"));
+        }
         let text = match self.also {
             [] => return,
             few if few.len() <= MAX_NAMED => {
@@ -183,6 +192,12 @@ impl<'f> Failure<'f> {
             None => None,
         };
     }
+}
+
+/// Returns the moments of a kept run whose paths its diagnosis may show.
+pub(crate) fn leads_of(run: &Run) -> Vec<trace::paths::Lead> {
+    let kept = KeptRun::of(run.clone());
+    leads::of(&kept, &explain::explain(&kept.evidence()))
 }
 
 /// Diagnoses a run whose code is not at hand, so that no line of it can be named.

@@ -4,6 +4,7 @@ use crate::report::screen::Screen;
 use labos::terminal::{ChangedMode, enable_escape_codes, read_single_keys, size};
 use std::env;
 use std::io::{IsTerminal, Read, stdin, stdout};
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::mpsc::{Receiver, channel};
 use std::thread;
 use std::time::Duration;
@@ -13,6 +14,10 @@ const DEFAULT_WIDTH: usize = 100;
 
 const FAILURE_COLUMNS: usize = 80;
 const FAILURE_ROWS: usize = 30;
+const MIN_FAILURE_ROWS: usize = 24;
+
+/// The watch draws each screen over the last one, so nothing scrolls.
+pub(crate) static IS_WATCHING: AtomicBool = AtomicBool::new(false);
 
 /// The number of characters per line of the standard output, from `COLUMNS` or the terminal.
 pub(crate) fn width() -> usize {
@@ -25,11 +30,14 @@ fn known_width() -> Option<usize> {
     asked.or_else(terminal).filter(|width| *width > 0)
 }
 
-/// The screen for a failure and its summary. A large terminal or a file gets no more rows.
+/// The screen for a failure and its summary. A large terminal or a file gets no more rows. A small
+/// one gets no fewer than a classic terminal, because it scrolls.
 pub(crate) fn screen_of_failure() -> Screen {
     let usual = Screen::new(known_width().unwrap_or(FAILURE_COLUMNS), Some(FAILURE_ROWS));
+    let rows = if IS_WATCHING.load(Relaxed) { 0 } else { MIN_FAILURE_ROWS };
+    let least = Screen::new(usual.width, Some(rows));
     let screen = screen();
-    Screen { width: usual.width, height: usual.height.min(screen.height), ..screen }
+    Screen { width: usual.width, height: screen.height.clamp(least.height, usual.height), ..screen }
 }
 
 /// The screen for a text that may scroll, and that should not be wider than this.

@@ -16,6 +16,7 @@ use crate::test::test;
 use course::{CauseId, Course, Exit, Mode, Part, Result, Seeds, Simulation, root};
 
 pub(crate) fn round(course: &Course, common: &TestArguments) -> Result<Exit> {
+    crate::report::terminal::IS_WATCHING.store(true, std::sync::atomic::Ordering::Relaxed);
     let named = common.part.as_deref();
     let part = match named {
         Some(word) => part_named(course, word)?,

@@ -25,6 +25,7 @@ impl BuildHasher for RandomState {
     type Hasher = DefaultHasher;
     #[inline]
     fn build_hasher(&self) -> DefaultHasher {
+        labrt::watch::on_hashing();
         self.begun.clone()
     }
 }

@@ -41,7 +41,8 @@ fn leader(matched: u64) -> State {
 
 fn first_server(trace: &Trace) -> String {
     let ending = RunEnding::of(trace, FailureFocus::Check, Duration::from_secs(9));
-    format!("{:#}", ending.servers[0]).replace(", disconnected", "")
+    let server = crate::tests::described(&ending.servers[0]).replace(", disconnected", "");
+    server.split(", applied").next().unwrap_or_default().to_owned()
 }
 
 #[test]

@@ -102,7 +102,7 @@ fn a_waiting_call_is_stuck_or_repeating() {
     assert_shows(&waits("-- wait"), &["has sent no request for its call", "begins"]);
     let rounds = looped(&format!("{refused}\nS0 -> S1 AppendEntries t1 [1] matched"));
     let rows = waits(rounds.trim_end());
-    assert_shows(&rows, &["Repeating: client 1 keeps asking", "times"]);
+    assert_shows(&rows, &["In a loop: client 1 keeps asking", "times"]);
     assert!(rows.iter().any(|row| row.starts_with("S0 leads: entries sent to 1, commit 0 for at")));
 }
 

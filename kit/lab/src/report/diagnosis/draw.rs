@@ -1,6 +1,7 @@
 //! Draws a diagnosis in the compiler's form, with as much of it as fits on the screen.
 
 use super::{Diagnosis, Label, Quote, Reason, Row, Section, source};
+use crate::language::say;
 use crate::report::color::Colors;
 use crate::report::screen::Screen;
 use crate::text::{padded, printable_up_to, wrapped};
@@ -38,13 +39,18 @@ impl Diagnosis {
         let fits = |text: &str| screen.rows(text) <= screen.height;
         let compact = |shown| without_rows_of("|", &self.text(shown, colors, screen));
         // A race or a deadlock makes no sense with only one of its two lines.
-        let quotes = if self.has_cause() { 2 } else { 1 };
+        let quotes = if self.has_cause() || self.has_path() { 2 } else { 1 };
         let mut shown = Shown { quotes, ..Shown::default() };
         // The lists take turns, so that a long one cannot push out the others.
         let remark = |shown: Shown| Shown { remarks: shown.remarks + 1, ..shown };
         let quote = |shown: Shown| Shown { quotes: shown.quotes + 1, ..shown };
         let row = |shown: Shown| Shown { rows: shown.rows + 1, ..shown };
-        let rows: usize = self.sections.iter().map(|section| 1 + section.rows.len()).sum();
+        let rows = self.row_count();
+        let all = Shown { remarks: self.remarks.len(), quotes: self.quotes.len(), rows };
+        // The last row may need less room than the note on its absence.
+        if fits(&compact(all)) {
+            shown = all;
+        }
         for _ in 0..rows.max(self.remarks.len()).max(self.quotes.len()) {
             for grow in [remark, quote, row, row] {
                 if fits(&compact(grow(shown))) {
@@ -54,6 +60,22 @@ impl Diagnosis {
         }
         let spacious = self.text(shown, colors, screen);
         if fits(&spacious) && !self.quotes.is_empty() { spacious } else { compact(shown) }
+    }
+
+    fn row_count(&self) -> usize {
+        self.sections.iter().map(|section| 1 + section.rows.len()).sum()
+    }
+
+    fn note_on_cut(&self, shown: Shown) -> Option<String> {
+        let is_whole = shown.remarks >= self.remarks.len()
+            && shown.quotes >= self.quotes.len()
+            && shown.rows >= self.row_count();
+        (!is_whole && self.again.is_some()).then(|| {
+            say!(
+                "not all rows fit here; `again` prints the whole report",
+                "这里放不下所有的行；`again` 会打印完整的报告"
+            )
+        })
     }
 
     fn text(&self, shown: Shown, colors: Colors, screen: Screen) -> String {
@@ -79,7 +101,8 @@ impl Diagnosis {
         let mut remarks = Vec::from_iter(self.remarks.iter().take(shown.remarks));
         sorted::sort_by_key(&mut remarks, |group| group.first().map(|(label, _)| *label));
         let harm = self.harm.clone().map(|text| (Label::Harm, text));
-        for (label, text) in harm.iter().chain(remarks.into_iter().flatten()) {
+        let cut = self.note_on_cut(shown).map(|text| (Label::Note, text));
+        for (label, text) in harm.iter().chain(remarks.into_iter().flatten()).chain(&cut) {
             let room = room.saturating_sub(label.word().len() + ": ".len());
             let text = wrapped(&printable(text), room, ["", ""]).join("\n");
             group = group.element(Level::NOTE.with_name(label.word()).message(text));
@@ -159,11 +182,10 @@ fn lines_to_show(quote: &Quote, first: &Quote) -> impl Iterator<Item = usize> + 
 fn label_of(quote: &Quote, all: &[Quote]) -> String {
     let mut label = String::from(quote.reason.word());
     // The upper one of two lines in a function has named it already.
-    let is_named = all.iter().map(|other| &other.line).any(|other| {
-        other.number < quote.line.number
-            && other.file == quote.line.file
-            && other.function == quote.line.function
-    });
+    let is_named = all
+        .iter()
+        .map(|other| &other.line)
+        .any(|other| other.number < quote.line.number && other.has_function_of(&quote.line));
     let has_room = |function: &&String| function.len() + display_width(&quote.text) <= MAX_LABEL;
     if let Some(function) = quote.line.function.as_ref().filter(|_| !is_named).filter(has_room) {
         label += &format!(", in `{function}`");
@@ -223,6 +245,7 @@ impl Reason {
         match self {
             Reason::Cause => "cause",
             Reason::Guess => "guess",
+            Reason::Seen => "seen",
             Reason::Harm => "harm",
         }
     }

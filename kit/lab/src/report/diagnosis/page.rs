@@ -56,7 +56,7 @@ fn quote(Quote { line, reason, text, moment }: &Quote) -> page::Quote {
         label += &format!(": {}", printable(text));
     }
     page::Quote {
-        place: format!("{}:{}", line.file, line.number),
+        place: line.place(),
         code: line.code.iter().map(|code| printable(code)).collect(),
         label,
         is_cause: *reason == Reason::Cause,

@@ -10,6 +10,9 @@ use std::path::{Component, Path};
 /// A statement is shown with at most this many of its other lines.
 const MAX_OTHER_LINES: usize = 2;
 
+/// A function with at most this many lines decides nothing by itself.
+const MAX_WRAPPER_LINES: usize = 1;
+
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct SourceLine {
     pub file: String,
@@ -25,6 +28,9 @@ pub(crate) struct SourceLine {
     /// the learner has edited the file.
     #[serde(default)]
     pub code: Vec<String>,
+    /// Whether its function only passes on a lock's guard, a closure or a message.
+    #[serde(skip)]
+    pub is_in_wrapper: bool,
 }
 
 impl SourceLine {
@@ -47,7 +53,8 @@ impl SourceLine {
         let following = lines[index + 1..].iter().take_while(is_in_block).count();
         let below = lines[index..].iter().take_while(is_unfinished).take(following).count();
         let statement = number - above.min(MAX_OTHER_LINES)..=number + below.min(MAX_OTHER_LINES);
-        let function = function_around(&lines[..=index]);
+        let (start, function) = function_around(&lines[..=index]).unzip();
+        let is_in_wrapper = start.is_some_and(|start| is_wrapper(&lines[start..]));
         let column = 1 + lines[index].chars().take_while(|it| it.is_whitespace()).count();
         let opens_block = code_of(lines[statement.end() - 1]).ends_with('{');
         let end = statement.end() + if opens_block { MAX_OTHER_LINES } else { 0 };
@@ -55,7 +62,15 @@ impl SourceLine {
         let written = code.iter().filter(|line| !line.trim().is_empty());
         let depth = written.map(|line| indentation(line)).min().unwrap_or(0);
         let code = code.iter().map(|line| line.get(depth..).unwrap_or(line).to_owned()).collect();
-        Some(SourceLine { file, number, function, statement, column, code })
+        Some(SourceLine { file, number, function, statement, column, code, is_in_wrapper })
+    }
+
+    pub(crate) fn place(&self) -> String {
+        format!("{}:{}", self.file, self.number)
+    }
+
+    pub(crate) fn has_function_of(&self, other: &SourceLine) -> bool {
+        self.file == other.file && self.function == other.function
     }
 
     /// Names the function at `file:line`, or else that place.
@@ -106,10 +121,20 @@ pub(super) fn first_word(text: &str, number: usize) -> Option<Range<usize>> {
     Some(start..start + word.max(code.chars().next().map_or(0, char::len_utf8)))
 }
 
-/// Returns the function that contains the last of these lines.
-fn function_around(lines: &[&str]) -> Option<String> {
+/// `lines` begin with the signature of a function.
+fn is_wrapper(lines: &[&str]) -> bool {
+    let Some(end) = lines.iter().position(|line| line.contains('{')) else { return false };
+    let passes_on =
+        |line: &&str| ["Guard", "Fn(", "FnOnce(", "FnMut("].iter().any(|it| line.contains(it));
+    let body = lines[end + 1..].iter().filter(|line| !code_of(line).is_empty());
+    let mut body = body.take_while(|line| indentation(line) > indentation(lines[0]));
+    lines[..=end].iter().any(passes_on) || body.nth(MAX_WRAPPER_LINES).is_none()
+}
+
+/// Returns the first line and the name of the function that contains the last of these lines.
+fn function_around(lines: &[&str]) -> Option<(usize, String)> {
     let mut depth = usize::MAX;
-    for line in lines.iter().rev().filter(|line| !code_of(line).is_empty()) {
+    for (index, line) in lines.iter().enumerate().rev().filter(|it| !code_of(it.1).is_empty()) {
         // A signature of several lines ends at the depth at which it begins.
         let continues_signature =
             line.trim_start().starts_with([')', '{']) || line.trim() == "where";
@@ -120,7 +145,7 @@ fn function_around(lines: &[&str]) -> Option<String> {
         depth = indentation(line) + usize::from(line.trim_start().starts_with('}'));
         let mut words = code_of(line).split(|it: char| !it.is_alphanumeric() && it != '_');
         if words.any(|word| word == "fn") {
-            return words.next().filter(|name| !name.is_empty()).map(String::from);
+            return words.next().filter(|name| !name.is_empty()).map(|name| (index, name.into()));
         }
     }
     None

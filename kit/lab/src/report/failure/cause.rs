@@ -2,7 +2,7 @@
 //! events that decide the case.
 
 use super::explanation::Explanation;
-use super::{own_protocol, race, threads};
+use super::{own_protocol, path, race, threads};
 use crate::findings::seen;
 use crate::language::{language_of_user, say};
 use crate::report::diagnosis::{Diagnosis, Label, Reason, Section};
@@ -48,7 +48,10 @@ pub(crate) fn diagnose(explanation: &Explanation, step: Option<&FailedStep>) -> 
     if let Some(step) = step {
         failed_step::add_to(&mut diagnosis, step);
     }
-    if let Some(expected) = statement.as_ref().and_then(|said| said.expected.as_ref()) {
+    // The headline of a wrong transition names its own rule, and the test's is only that of the harm.
+    let has_own_rule = diagnosis.moment == Moment::WrongStep && diagnosis.harm.is_some();
+    let expected = statement.as_ref().and_then(|said| said.expected.as_ref());
+    if let Some(expected) = expected.filter(|_| !has_own_rule) {
         diagnosis.remark(Label::Expected, expected);
     }
     if let Some(earlier) = statement.and_then(|said| said.earlier) {
@@ -65,7 +68,11 @@ pub(crate) fn diagnose(explanation: &Explanation, step: Option<&FailedStep>) -> 
 
 /// Adds the cause that the kit has observed, if there is one.
 fn add_cause(diagnosis: &mut Diagnosis, run: &Run, explanation: &Explanation) -> bool {
-    if race::add_cause(diagnosis, run) || threads::add_deadlock(diagnosis, run) {
+    if race::add_cause(diagnosis, run) {
+        return true;
+    }
+    if threads::add_deadlock(diagnosis, run) {
+        path::unwrap_quotes(diagnosis, explanation);
         return true;
     }
     let Some(wrong) = explanation.first(Kind::Wrong) else { return false };
@@ -116,6 +123,9 @@ pub(crate) fn add_wrong_step(diagnosis: &mut Diagnosis, wrong: &Finding) {
 fn add_evidence(diagnosis: &mut Diagnosis, run: &Run, explanation: &Explanation) {
     let cause = run.failure_cause();
     threads::add_suspects(diagnosis, run);
+    if !diagnosis.has_suspect() && !cause.is_panic() {
+        path::add(diagnosis, explanation);
+    }
     add_place_of_harm(diagnosis, run);
     let is_news = |it: &&Finding| !matches!(it.kind, Kind::Suspect | Kind::Note);
     let findings = Vec::from_iter(explanation.findings.iter().filter(is_news));
@@ -135,10 +145,7 @@ fn add_evidence(diagnosis: &mut Diagnosis, run: &Run, explanation: &Explanation)
     let Some(scene) = &explanation.scene else { return };
     let is_of_service = CauseId::from_id(&cause.id).is_some_and(CauseId::is_of_service);
     let is_told = |it: &&Finding| it.kind == Kind::Story || it.id == "panic-in-step";
-    if let Some(progress) = findings.iter().find(|finding| finding.kind.is_about_progress()) {
-        let stuck = progress.servers.first().filter(|_| progress.has_work_for_idle_threads());
-        let stuck = stuck.filter(|server| scene.with_backlog.contains(server));
-        diagnosis.sections.extend(stuck.and_then(|server| threads::asleep_on(server, run)));
+    if findings.iter().any(|finding| finding.kind.is_about_progress()) {
         diagnosis.sections.extend(scene.servers.clone());
     } else if !findings.iter().any(is_told) && !is_of_service && cause.kind != CauseKind::Hang {
         diagnosis.sections.extend(scene.deciding.clone());
@@ -152,7 +159,6 @@ fn add_place_of_harm(diagnosis: &mut Diagnosis, run: &Run) {
     let Some(failed_at) = &run.failed_at else { return };
     let is_on_shards =
         CauseId::from_id(&cause.id).map(CauseId::group) == Some(CauseGroup::ShardFacts);
-    let is_in_server = failed_at.thread.contains('/');
     let text = match cause.kind {
         CauseKind::Panic if cause.place == failed_at.your_line => {
             say!("it panicked here", "在这里 panic")
@@ -161,9 +167,6 @@ fn add_place_of_harm(diagnosis: &mut Diagnosis, run: &Run) {
         CauseKind::Hang => say!("the thread was running here", "线程正运行到这里"),
         _ if cause.is(CauseId::SimulationBypassed) => say!("it was called here", "在这里调用"),
         _ if is_on_shards => say!("the fact was recorded here", "在这里记录了该事实"),
-        CauseKind::BrokenRule if is_in_server => {
-            say!("the last lock before the violation", "违反之前最后一次加锁")
-        }
         _ => return,
     };
     diagnosis.quote(failed_at.your_line.as_deref().unwrap_or_default(), Reason::Harm, text);
@@ -198,7 +201,7 @@ fn add_doubts(diagnosis: &mut Diagnosis, run: &Run, explanation: &Explanation, h
             "分析被中断；重放这次运行可以得到完整的报告"
         );
         diagnosis.remarks.insert(0, vec![(Label::Note, text)]);
-    } else if !has_step && !diagnosis.has_suspect() {
+    } else if !has_step && !diagnosis.has_suspect() && !diagnosis.has_path() {
         let text = say!("the kit has not found the faulty line", "工具没有找到出错的那一行");
         diagnosis.remark(Label::Note, text);
     }

@@ -1,7 +1,7 @@
 //! Lists every fact of a failure, without choosing among them.
 
 use super::explanation::Explanation;
-use super::{Failure, cause, is_latest, own_protocol, race, threads};
+use super::{Failure, cause, is_latest, own_protocol, path, race, threads};
 use crate::findings::is_long;
 use crate::language::{language_of_user, say};
 use crate::picture;
@@ -47,6 +47,7 @@ pub(crate) fn of(
     details.extend(Statement::of(run).map(|statement| Section::new(statement.to_string())));
     details.extend(cause::rest_of_message(run));
     details.extend(race::in_full(run));
+    details.extend(path::in_full(explanation));
     // The message of the failure already names its suspects.
     for finding in explanation.findings.iter().filter(|finding| finding.kind != Kind::Suspect) {
         details.push(finding::section(finding, language_of_user()));

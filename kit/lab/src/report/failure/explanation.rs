@@ -11,6 +11,7 @@ use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::thread;
 use std::time::Duration;
 use trace::file;
+use trace::paths::ThreadPath;
 
 /// How long the runner waits for an explanation before it looks for Ctrl-C.
 const PATIENCE: Duration = Duration::from_millis(500);
@@ -19,6 +20,7 @@ pub(crate) struct Explanation {
     /// The run, with the cause that its process has reported even if the runner has ended it.
     pub run: Run,
     pub findings: Vec<Finding>,
+    pub paths: Vec<ThreadPath>,
     /// `None` without events.
     pub scene: Option<Scene>,
     /// Whether Ctrl-C has skipped a part of the search for the cause.
@@ -71,6 +73,7 @@ impl Explanation {
         Explanation {
             run: kept.run,
             findings,
+            paths: kept.paths,
             scene,
             is_interrupted: was_interrupted(),
             is_for_grade: false,

@@ -55,7 +55,10 @@ fn missing_lines() -> String {
 fn add_race(diagnosis: &mut Diagnosis, race: &Race, run: &Run) {
     let Race { before, meanwhile, after, .. } = race;
     let function = SourceLine::name_of(&before.place);
-    let others = match meanwhile.first().map(|other| SourceLine::name_of(&other.place)) {
+    // Without a view, nothing says which of several functions has changed anything.
+    let is_alone = |first: &ThreadAction| meanwhile.iter().all(|it| it.function == first.function);
+    let guilty = meanwhile.first().filter(|first| !first.changes.is_empty() || is_alone(first));
+    let others = match guilty.map(|other| SourceLine::name_of(&other.place)) {
         Some(other) if other == function => say!("a second thread", "第二个线程"),
         Some(other) => other,
         None => say!("another thread", "另一个线程"),
@@ -85,7 +88,8 @@ fn add_race(diagnosis: &mut Diagnosis, race: &Race, run: &Run) {
             let text = say!("meanwhile, {verb}", "其间{verb}");
             diagnosis.quote_at(Moment::DuringPause, &other.place, Reason::Cause, text);
         }
-        let action = describe(other);
+        let named = meanwhile.iter().take(if guilty.is_some() { 1 } else { usize::MAX });
+        let action = Vec::from_iter(named.map(describe)).join("; ");
         let mut section = Section::new(match race.is_of_simpler_run {
             true => say!(
                 "between 1 and 2 in a simpler run, {action}",
@@ -183,19 +187,19 @@ fn evidence(race: &Race, run: &Run) -> String {
     let seed = race.seed;
     if race.is_of_simpler_run {
         return say!(
-            "a simpler run fails with this pause, and passes without it",
-            "一次更简单的运行有这次暂停时会失败，没有时会通过"
+            "a simpler run fails only with a pause between 1 and 2",
+            "一次更简单的运行只在 1 和 2 之间有暂停时才会失败"
         );
     }
     if run.simulated.is_some() && run.seed == seed {
         return say!(
-            "replays fail with this pause, and pass without it",
-            "有这次暂停时重放会失败，没有时会通过"
+            "replays fail only with a pause between 1 and 2",
+            "重放只在 1 和 2 之间有暂停时才会失败"
         );
     }
     say!(
-        "seed {seed} fails in the same way with this pause, and passes without it",
-        "种子 {seed} 有这次暂停时以同样的方式失败，没有时会通过"
+        "seed {seed} fails in the same way, but only with a pause between 1 and 2",
+        "种子 {seed} 以同样的方式失败，但只在 1 和 2 之间有暂停时才会"
     )
 }
 

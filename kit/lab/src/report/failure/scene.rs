@@ -8,9 +8,8 @@ use crate::text::{counted, with_short_numbers};
 use course::{CauseId, CauseKind};
 use explain::{Finding, Kind};
 use std::time::Duration;
-use trace::EventKind;
 use trace::file::{Header, Trace};
-use trace::states::Record;
+use trace::{Call, Entries as _, EventKind, Role, Server};
 use viewer::diagnosis::Moment;
 use viewer::{EventLine, FailureFocus, RunEnding, Shards};
 
@@ -35,8 +34,6 @@ pub(crate) struct Scene {
     pub all: Vec<Section>,
     /// Which servers are up, and the state of each.
     pub servers: Option<Section>,
-    /// The servers whose view shows committed entries that they have not applied.
-    pub with_backlog: Vec<String>,
     /// The events that have led to the failure, if any are known.
     pub deciding: Option<Section>,
 }
@@ -90,20 +87,7 @@ pub(crate) fn describe(kept: &KeptRun, findings: &[Finding]) -> Option<Scene> {
     let is_rule = cause.kind == CauseKind::BrokenRule;
     let since = if is_rule { Duration::ZERO } else { at.saturating_sub(RECENT) };
     let deciding = deciding_events(&ending, since);
-    Some(Scene {
-        all,
-        servers: Some(servers),
-        with_backlog: with_backlog(&ending, trace),
-        deciding,
-    })
-}
-
-fn with_backlog(ending: &RunEnding, trace: &Trace) -> Vec<String> {
-    // Without a view, a commit index is only what the server has been told.
-    let has_view = trace.states.iter().any(|record| matches!(record, Record::Step(_)));
-    let servers = ending.servers.iter().enumerate();
-    let behind = servers.filter(|(_, server)| has_view && server.commit > server.applied);
-    behind.map(|(number, _)| trace.header.server_name(number)).collect()
+    Some(Scene { all, servers: Some(servers), deciding })
 }
 
 fn deciding_events(ending: &RunEnding, since: Duration) -> Option<Section> {
@@ -161,6 +145,8 @@ fn servers(ending: &RunEnding, trace: &Trace) -> Vec<String> {
     let servers = &ending.servers;
     let applies = trace.events.iter().any(|event| matches!(event.what, EventKind::Applied { .. }));
     let has_clients = trace.events.iter().any(|event| is_of_client(&event.what));
+    let has_facts =
+        trace.events.iter().any(|it| it.what.call().is_some_and(Call::is_described_by_fact));
     let groups = trace.header.all_groups();
     let mut lines = Vec::new();
     for (_, numbers) in &groups {
@@ -172,9 +158,12 @@ fn servers(ending: &RunEnding, trace: &Trace) -> Vec<String> {
         let shown = leader.map_or(numbers.clone(), |leader| leader..leader + 1);
         let mut alike = Vec::new();
         for number in shown {
-            // A Lab 3 service does not report what it applies.
             let server = &servers[number];
-            let mut state = if applies { server.to_string() } else { format!("{server:#}") };
+            let mut state = known_state(server, ending.is_viewed[number], has_facts);
+            // A Lab 3 service does not report what it applies.
+            if applies && (server.applied > 0 || ending.lost.is_some()) {
+                state += &format!(", applied {}", server.applied);
+            }
             if server.snapshot > 0 {
                 state += &format!(", snapshot to {}", server.snapshot);
             }
@@ -192,6 +181,32 @@ fn servers(ending: &RunEnding, trace: &Trace) -> Vec<String> {
         lines.extend(alike.into_iter().map(line));
     }
     lines
+}
+
+/// `t5 leader, log to 7 (t5), commit 6`, without the values that nothing has shown.
+fn known_state(server: &Server, is_viewed: bool, has_facts: bool) -> String {
+    let role = match server.role {
+        _ if !server.is_up => String::from("crashed"),
+        // Only its requests show that a server is a candidate.
+        Role::Follower if !is_viewed && !has_facts => String::from("not leader"),
+        role => role.to_string(),
+    };
+    // The server may have crashed before the first event that is known.
+    let is_unknown = server.term == 0 && !server.is_up;
+    let mut state = if is_unknown { role } else { format!("t{} {role}", server.term) };
+    if server.is_up && !server.is_connected {
+        state += ", disconnected";
+    }
+    let end = match server.log.last() {
+        0 => String::from("0"),
+        last => format!("{last} (t{})", server.log.last_term()),
+    };
+    if is_viewed {
+        state += &format!(", log to {end}, commit {}", server.commit);
+    } else if has_facts && server.log.last() > 0 {
+        state += &format!(", its messages show entries up to {end}");
+    }
+    state
 }
 
 fn is_of_client(what: &EventKind) -> bool {
@@ -220,4 +235,16 @@ fn events(moments: &[&EventLine]) -> Option<Section> {
         section.add(format!("{:>7.4} {mark} ", moment.at.as_secs_f64()), text);
     }
     (!moments.is_empty()).then_some(section)
+}
+
+#[test]
+fn a_row_states_only_what_a_view_or_a_message_has_shown() {
+    let mut server = Server { is_up: true, is_connected: true, term: 5, ..Server::default() };
+    server.commit = 4;
+    assert_eq!(known_state(&server, false, true), "t5 follower");
+    server.log.push(1, 2);
+    assert_eq!(known_state(&server, false, false), "t5 not leader");
+    let by_messages = "t5 follower, its messages show entries up to 1 (t2)";
+    assert_eq!(known_state(&server, false, true), by_messages);
+    assert_eq!(known_state(&server, true, true), "t5 follower, log to 1 (t2), commit 4");
 }

@@ -54,7 +54,14 @@ fn on_screen(run: &Run) -> String {
 }
 
 fn explained(run: Run, findings: Vec<Finding>, scene: Option<Scene>) -> Explanation {
-    Explanation { run, findings, scene, is_interrupted: false, is_for_grade: false }
+    Explanation {
+        run,
+        findings,
+        paths: Vec::new(),
+        scene,
+        is_interrupted: false,
+        is_for_grade: false,
+    }
 }
 
 fn drawn(explanation: &Explanation, step: Option<&FailedStep>) -> String {
@@ -98,20 +105,6 @@ fn without_a_cause_no_waiting_clerk_or_applier_is_quoted() {
     for id in [CauseId::ClerkAnswered, CauseId::NoAgreement, CauseId::Linearizable] {
         let text = on_screen(&failed(CauseKind::Check, id, vec![call.clone(), applier()]));
         assert!(text.contains("= note: the kit has not found the faulty line\n"), "{text}");
-        assert!(!text.contains(".rs"), "{text}");
-    }
-}
-
-#[test]
-fn a_sleeping_thread_is_named_only_if_the_view_shows_work_for_it() {
-    let run = failed(CauseKind::Check, CauseId::NoAgreement, vec![applier()]);
-    let seen = sentence!("verbatim", text = "S1 has applied nothing");
-    let servers = vec![String::from("S1")];
-    let stuck = Finding { servers, ..Finding::new(Kind::Stuck, "entry-not-applied", seen) };
-    for (server, is_named) in [("S1", true), ("S2", false)] {
-        let scene = Scene { with_backlog: vec![server.to_owned()], ..Scene::default() };
-        let text = drawn(&explained(run.clone(), vec![stuck.clone()], Some(scene)), None);
-        assert_eq!(text.contains("`run_applier` waits for a condvar\n"), is_named, "{text}");
         assert!(!text.contains(".rs"), "{text}");
     }
 }

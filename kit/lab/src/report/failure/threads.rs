@@ -108,19 +108,6 @@ pub(crate) fn add_suspects(diagnosis: &mut Diagnosis, run: &Run) {
     }
 }
 
-/// Returns the threads of Raft that wait for work, although their server has entries to apply.
-pub(crate) fn asleep_on(server: &str, run: &Run) -> Option<Section> {
-    let is_in_raft =
-        |row: &&ThreadRow| row.place.as_ref().is_some_and(|it| it.starts_with("raft/"));
-    let is_asleep = |row: &&ThreadRow| row.is_of_server(server) && !row.waits_for_lock;
-    let asleep = Vec::from_iter(rows(run).filter(is_in_raft).filter(is_asleep));
-    let heading = say!(
-        "{server}'s commitIndex covers that entry, but these threads of it still wait:",
-        "{server} 的 commitIndex 已包含该条目，但它的这些线程仍在等待："
-    );
-    (!asleep.is_empty()).then(|| waits(heading, &asleep))
-}
-
 fn is_wrong_result(id: CauseId) -> bool {
     use CauseId::*;
     let waits = [OperationSpeed, LeaderAnswers, EveryCommandApplied, OldShardDeleted];

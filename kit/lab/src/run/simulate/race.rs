@@ -58,7 +58,7 @@ impl Runner<'_> {
         serde_json::from_slice(&answer.ok()?).ok()
     }
 
-    fn request_to_repeat(&self, run: &Run) -> Option<TestRequest> {
+    pub(in crate::run) fn request_to_repeat(&self, run: &Run) -> Option<TestRequest> {
         let mut request = TestRequest {
             mode: Mode::Sim,
             views: Views::Off,

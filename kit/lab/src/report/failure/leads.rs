@@ -1,0 +1,127 @@
+//! Chooses the moments of a failed run whose [paths](trace::paths) a diagnosis may show: those of
+//! the events that it lists first.
+
+use crate::findings::KeptRun;
+use course::{CauseId, CauseKind, sorted};
+use explain::{Finding, Kind};
+use trace::file::Trace;
+use trace::paths::{Anchor, Lead};
+use trace::states::Record;
+use trace::{Event, EventKind};
+
+const MAX_LEADS: usize = 4;
+
+/// A path covers this many seconds, unless its operation or its request is known to take longer.
+const USUAL_SECONDS: f64 = 0.15;
+
+/// The times of a record's replay are only this exact, in seconds.
+const PRECISION_OF_RECORDS: f64 = 0.03;
+
+pub(super) fn of(kept: &KeptRun, findings: &[Finding]) -> Vec<Lead> {
+    let Some(trace) = &kept.trace else { return Vec::new() };
+    if let Some(wrong) = findings.iter().find(|finding| finding.kind == Kind::Wrong) {
+        return Vec::from_iter(of_transition(trace, wrong));
+    }
+    let mut rows = Vec::from_iter(findings.iter().flat_map(|finding| &finding.details));
+    sorted::sort_by_key(&mut rows, |row| row.rank);
+    let violation = trace.events.iter().find_map(|event| match &event.what {
+        EventKind::Violated { evidence, index, .. } => Some((evidence, index.is_some())),
+        _ => None,
+    });
+    let evidence = violation.into_iter().flat_map(|(evidence, _)| evidence.iter().rev().copied());
+    let mut events = Vec::new();
+    for event in rows.iter().filter_map(|row| row.event).chain(evidence) {
+        let event = numbered(trace, event).filter(|it| has_path(it) && !events.contains(it));
+        events.extend(event);
+    }
+    // A clerk only passes on what a server has replied, unless no server has.
+    let lacks_reply = rows.iter().any(|row| row.text.id == "story-without-reply");
+    let is_return = |event: &Event| matches!(event.what, EventKind::Returned { .. });
+    events.truncate(MAX_LEADS);
+    sorted::sort_by_key(&mut events, |event| is_return(event) != lacks_reply);
+    let has_index = violation.is_some_and(|(_, has_index)| has_index);
+    let own = of_failing_thread(kept, has_index);
+    own.into_iter().chain(events.into_iter().map(|event| of_event(trace, event))).collect()
+}
+
+fn numbered(trace: &Trace, number: u64) -> Option<&Event> {
+    trace.events.get(trace.events.binary_search_by_key(&number, |event| event.number).ok()?)
+}
+
+fn has_path(event: &Event) -> bool {
+    use EventKind::*;
+    matches!(
+        event.what,
+        Sent { .. }
+            | Arrived { .. }
+            | Answered { .. }
+            | Delivered { .. }
+            | Took { .. }
+            | Applied { .. }
+            | AppliedSnapshot { .. }
+            | Saved { .. }
+            | Sharded { .. }
+            | Called { .. }
+            | Returned { .. }
+    )
+}
+
+fn of_event(trace: &Trace, event: &Event) -> Lead {
+    let is_beginning = |earlier: &&Event| match (&earlier.what, &event.what) {
+        (EventKind::Arrived { call, .. }, EventKind::Answered { call: answered, .. }) => {
+            call.number == answered.number
+        }
+        (EventKind::Called { client, .. }, EventKind::Returned { client: own, .. }) => {
+            client == own
+        }
+        _ => false,
+    };
+    let earlier = &trace.events[..trace.events.partition_point(|it| it.number < event.number)];
+    let at = event.at.as_secs_f64();
+    let began = earlier.iter().rfind(is_beginning).map(|it| it.at.as_secs_f64());
+    let (from, until) = match event.what {
+        EventKind::Arrived { .. } | EventKind::Called { .. } | EventKind::Delivered { .. } => {
+            (at, at + USUAL_SECONDS)
+        }
+        _ => (began.unwrap_or(at - USUAL_SECONDS), at),
+    };
+    let slack = if trace.header.simulated { 1e-6 } else { PRECISION_OF_RECORDS };
+    Lead {
+        anchor: Anchor::Event(event.what.clone()),
+        at,
+        period: (from - slack, until + slack),
+        server: event.what.server().map(|server| trace.header.server_name(server)),
+        transition: None,
+    }
+}
+
+fn of_thread(name: Option<&str>, server: Option<String>, at: f64) -> Lead {
+    let anchor = Anchor::Thread(name.map(String::from));
+    Lead { anchor, at, period: (at - USUAL_SECONDS, at + 1e-6), server, transition: None }
+}
+
+fn of_transition(trace: &Trace, wrong: &Finding) -> Option<Lead> {
+    let moment = wrong.step?;
+    let is_wrong = |at: f64| (at * 1e9).round() as u64 == moment.nanoseconds;
+    let step = trace.states.iter().find_map(|record| match record {
+        Record::Step(step) if step.server.server == moment.server && is_wrong(step.at) => {
+            Some(step)
+        }
+        _ => None,
+    })?;
+    let server = Some(trace.header.server_name(moment.server));
+    let lead = match step.handles.and_then(|number| numbered(trace, number)) {
+        Some(event) => of_event(trace, event),
+        None => of_thread(Some(&step.thread), server, step.at),
+    };
+    Some(Lead { transition: Some(step.at), ..lead })
+}
+
+/// A deadlock shows in one of its threads, and a wrong index in the thread that has got it.
+fn of_failing_thread(kept: &KeptRun, has_index: bool) -> Option<Lead> {
+    let (cause, failed_at) = (kept.run.failure_cause(), kept.run.failed_at.as_ref()?);
+    let server = failed_at.thread.split_once('/').map(|(server, _)| server.to_owned());
+    let is_of_rule = cause.kind == CauseKind::BrokenRule && (has_index || server.is_some());
+    let name = is_of_rule.then_some(failed_at.thread.as_str());
+    (is_of_rule || cause.is(CauseId::Deadlock)).then(|| of_thread(name, server, failed_at.seconds))
+}

@@ -1,0 +1,88 @@
+//! The lines at which a solution's threads have locked, sent or waited on their way to a failure.
+//!
+//! The runner names a few [`Lead`]s, and a replay of the run answers with a [`ThreadPath`] for each
+//! one that it meets. A path says only what has run, and never that it was wrong.
+
+use crate::EventKind;
+use serde::{Deserialize, Serialize};
+use std::path::Path;
+use std::{fs, io};
+
+/// The paths of a kept run are in this file of its folder.
+pub const FILE: &str = "paths.json";
+
+/// A moment that a failure is about. All times are in seconds.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct Lead {
+    pub anchor: Anchor,
+    pub at: f64,
+    /// The replay follows threads only between these two times, because stacks are slow to read.
+    pub period: (f64, f64),
+    /// It follows the threads of this server, and those of no server.
+    pub server: Option<String>,
+    /// When the wrong transition has ended, if the lead stands for one.
+    pub transition: Option<f64>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Anchor {
+    /// The path leads to this event. If the event begins a piece of work, as an arrival does, the
+    /// path is that work.
+    Event(EventKind),
+    /// The path leads to the last action of the thread with this name, or else of any thread.
+    Thread(Option<String>),
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct ThreadPath {
+    pub lead: Lead,
+    /// The last step comes first. The steps of a thread that has handed work over to another
+    /// follow the step that has received it.
+    pub steps: Vec<PathStep>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct PathStep {
+    /// Steps of the same thread have the same number.
+    pub thread: u64,
+    pub did: Did,
+    pub at: f64,
+    /// The solution's lines as `file:line`, the innermost first.
+    pub stack: Vec<String>,
+    /// If the thread has used the same lock or channel in an earlier step: that step's stack, and
+    /// the stacks of the other threads that have used it in between.
+    pub gap: Option<(Vec<String>, Vec<Vec<String>>)>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Did {
+    Lock,
+    Send,
+    Receive,
+    Wait,
+    /// The thread's last wait of the run, which has not ended.
+    WaitForever,
+    Notify,
+    Spawn,
+    Call,
+    Save,
+    /// It used a `HashMap` or a `HashSet`. A state machine seldom does anything else that shows.
+    Lookup,
+}
+
+/// Returns no paths if the folder has none that this version can read.
+#[must_use]
+pub fn read(folder: &Path) -> Vec<ThreadPath> {
+    let bytes = fs::read(folder.join(FILE)).unwrap_or_default();
+    serde_json::from_slice(&bytes).unwrap_or_default()
+}
+
+/// Writes the [`FILE`] of this folder. Before a replay, its paths have only their leads.
+///
+/// # Errors
+/// If the file cannot be written.
+pub fn write(folder: &Path, paths: &[ThreadPath]) -> io::Result<()> {
+    fs::write(folder.join(FILE), serde_json::to_vec(paths)?)
+}
