@@ -91,21 +91,23 @@ pub(crate) fn begin(context: &RunContext, stream: &Stream) {
 
 /// Answers the runner, after the run has failed at this time.
 pub(crate) fn end(context: &RunContext, seconds: f64) {
-    let Some(folder) = current().and_then(|it| it.request.paths.as_deref()) else { return };
-    let Some(paths) = context.paths.try_lock().and_then(|mut paths| paths.take()) else { return };
-    let path = |search: &Search| {
-        let steps = walk::from(&paths, search.found?.0?, seconds);
-        Some(ThreadPath { lead: search.lead.clone(), steps })
-    };
-    // Without the file, the report has no paths.
-    let _ = paths::write(folder, &Vec::from_iter(paths.searches.iter().filter_map(path)));
+    if let Some(paths) = context.paths.try_lock().and_then(|mut paths| paths.take()) {
+        paths.write(seconds);
+    }
 }
 
 struct Events;
 
 impl Watcher for Events {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
-        with_paths(|paths| paths.on_event(&event.what));
+        with_paths(|paths| {
+            paths.on_event(&event.what);
+            // The run may go on for a minute, and nobody waits for its outcome.
+            if paths.searches.iter().all(|it| !it.lead.is_stall && it.lead.period.1 < now()) {
+                labrt::sim::unwatched(|| paths.write(now()));
+                std::process::exit(0);
+            }
+        });
         None
     }
 }
@@ -123,6 +125,16 @@ fn now() -> f64 {
 }
 
 impl Paths {
+    fn write(&self, end: f64) {
+        let Some(folder) = current().and_then(|it| it.request.paths.as_deref()) else { return };
+        let path = |search: &Search| {
+            let steps = walk::from(self, search.found?.0?, end);
+            Some(ThreadPath { lead: search.lead.clone(), steps })
+        };
+        // Without the file, the report has no paths.
+        let _ = paths::write(folder, &Vec::from_iter(self.searches.iter().filter_map(path)));
+    }
+
     fn current(&mut self) -> &mut Thread {
         self.threads.entry(thread_number()).or_default()
     }
@@ -230,7 +242,7 @@ impl Paths {
         let (last, at) = (self.threads.get(&thread_number()).and_then(|it| it.last), now());
         for search in self.searches.iter_mut().filter(|it| is_during(&it.lead, at)) {
             if let (Anchor::Thread(name), Some(_)) = (&search.lead.anchor, last)
-                && name.as_ref().is_none_or(|name| *name == thread_name())
+                && name.as_ref().is_none_or(|name| name.starts_with(&thread_name()))
             {
                 search.found = Some((last, 0.0));
             }

@@ -6,7 +6,7 @@
 
 use crate::language::say;
 use crate::report::console::Console;
-use crate::report::diagnosis::Label;
+use crate::report::diagnosis::{Label, Quote, Reason};
 use crate::report::failure::{Failure, Report, leads_of};
 use crate::report::failures;
 use crate::run::artifacts::RunId;
@@ -94,7 +94,12 @@ impl Inquiry<'_> {
             Failure { selected, run, also, step: step.as_ref() }.report(session.screen().width)
         };
         let own = describe(run);
-        if own.diagnosis.has_suspect() && !run.race.as_ref().is_some_and(RaceSearch::is_cause) {
+        // Only a simulation knows who has called a wrapper in which a thread waits.
+        let is_in_wrapper =
+            |quote: &Quote| quote.reason == Reason::Cause && quote.line.is_in_wrapper;
+        let is_clear =
+            own.diagnosis.has_suspect() && !own.diagnosis.quotes.iter().any(is_in_wrapper);
+        if is_clear && !run.race.as_ref().is_some_and(RaceSearch::is_cause) {
             return (own, None);
         }
         let Some(similar) = similar.and_then(|similar| self.keep(similar, run)) else {
@@ -104,7 +109,7 @@ impl Inquiry<'_> {
             self.follow(&similar);
         }
         let mut simulated = describe(&similar);
-        let has_first_path = simulated.diagnosis.has_path() && !own.diagnosis.has_path();
+        let has_first_path = simulated.diagnosis.has_path && !own.diagnosis.has_path;
         if !simulated.diagnosis.has_suspect() && !has_first_path {
             let _ = run.files.as_ref().map(|kept| built.artifacts.point_latest_at(kept));
             return (own, None);

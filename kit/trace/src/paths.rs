@@ -22,6 +22,8 @@ pub struct Lead {
     pub server: Option<String>,
     /// When the wrong transition has ended, if the lead stands for one.
     pub transition: Option<f64>,
+    /// Whether it matters if a thread of the path stays in a wait until the end of the run.
+    pub is_stall: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

@@ -10,12 +10,8 @@ mod tests;
 pub(crate) use draw::{command_line, draw_sections};
 pub(crate) use source::SourceLine;
 
-use crate::text::printable_up_to;
 use serde::{Deserialize, Serialize};
 use viewer::diagnosis::{Moment, Pause};
-
-/// Every screen has the harm, so it gets only about two rows.
-const MAX_HARM_CHARACTERS: usize = 170;
 
 /// Each list begins with its most important item. A small screen shows only the first ones.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -32,6 +28,9 @@ pub(crate) struct Diagnosis {
     /// What went wrong, if the headline is its cause.
     pub harm: Option<String>,
     pub quotes: Vec<Quote>,
+    /// Whether it shows lines that have run on the way to the failure.
+    #[serde(skip)]
+    pub has_path: bool,
     /// Where the headline points to if no line is quoted, as `file:line:column`.
     pub origin: Option<String>,
     /// The events that decide the case.
@@ -104,8 +103,7 @@ impl Diagnosis {
 
     /// Makes a cause the headline. The earlier headline becomes its harm.
     pub(crate) fn lead_with(&mut self, cause: String) {
-        let harm = std::mem::replace(&mut self.headline, cause);
-        self.harm = Some(printable_up_to(&harm, MAX_HARM_CHARACTERS).into_owned());
+        self.harm = Some(std::mem::replace(&mut self.headline, cause));
     }
 
     pub(crate) fn remark(&mut self, label: Label, text: impl Into<String>) {
@@ -138,10 +136,6 @@ impl Diagnosis {
         if self.quotes.iter().all(|known| known.line != quote.line) {
             self.quotes.push(quote);
         }
-    }
-
-    pub(crate) fn has_path(&self) -> bool {
-        self.quotes.iter().any(|quote| quote.reason == Reason::Seen)
     }
 
     /// Whether the kit has observed that the failure needs a quoted line.

@@ -139,7 +139,7 @@ impl<'f> Failure<'f> {
         }
         let SelectedTest { part, test } = self.selected;
         // The heading often has no room for the title, and no page of the course explains it.
-        if part.is_beyond() {
+        if part.is_beyond() && !part.is_hunt() {
             let title = &test.title;
             diagnosis.remark(Label::Note, say!("the test: {title}", "这个测试：{title}"));
         }

@@ -14,6 +14,9 @@ use textwrap::core::display_width;
 /// A longer text is truncated. Only the values of a solution make one that long.
 const MAX_CHARACTERS: usize = 900;
 
+/// Every screen has the harm, so it gets only about two rows.
+const MAX_HARM_CHARACTERS: usize = 170;
+
 /// The terminal wraps a long line of code, because its end may be the faulty part. A line that is
 /// wider than this was not written by hand, and is cut.
 const MAX_CODE_WIDTH: usize = 200;
@@ -39,7 +42,7 @@ impl Diagnosis {
         let fits = |text: &str| screen.rows(text) <= screen.height;
         let compact = |shown| without_rows_of("|", &self.text(shown, colors, screen));
         // A race or a deadlock makes no sense with only one of its two lines.
-        let quotes = if self.has_cause() || self.has_path() { 2 } else { 1 };
+        let quotes = if self.has_cause() || self.has_path { 2 } else { 1 };
         let mut shown = Shown { quotes, ..Shown::default() };
         // The lists take turns, so that a long one cannot push out the others.
         let remark = |shown: Shown| Shown { remarks: shown.remarks + 1, ..shown };
@@ -100,7 +103,8 @@ impl Diagnosis {
         }
         let mut remarks = Vec::from_iter(self.remarks.iter().take(shown.remarks));
         sorted::sort_by_key(&mut remarks, |group| group.first().map(|(label, _)| *label));
-        let harm = self.harm.clone().map(|text| (Label::Harm, text));
+        let harm = self.harm.as_ref().map(|text| printable_up_to(text, MAX_HARM_CHARACTERS));
+        let harm = harm.map(|text| (Label::Harm, text.into_owned()));
         let cut = self.note_on_cut(shown).map(|text| (Label::Note, text));
         for (label, text) in harm.iter().chain(remarks.into_iter().flatten()).chain(&cut) {
             let room = room.saturating_sub(label.word().len() + ": ".len());

@@ -20,6 +20,8 @@ const MAX_MESSAGE_CHARACTERS: usize = 300;
 /// Further rows of a section would hide those that matter, even on a large screen.
 const MAX_ROWS: usize = 10;
 
+const EVENTS_BESIDE_A_PATH: usize = 3;
+
 pub(crate) fn diagnose(explanation: &Explanation, step: Option<&FailedStep>) -> Diagnosis {
     let run = &explanation.run;
     let cause = run.failure_cause();
@@ -148,7 +150,12 @@ fn add_evidence(diagnosis: &mut Diagnosis, run: &Run, explanation: &Explanation)
     if findings.iter().any(|finding| finding.kind.is_about_progress()) {
         diagnosis.sections.extend(scene.servers.clone());
     } else if !findings.iter().any(is_told) && !is_of_service && cause.kind != CauseKind::Hang {
-        diagnosis.sections.extend(scene.deciding.clone());
+        let mut deciding = scene.deciding.clone();
+        // The earlier events are seldom more than the election of the leader.
+        for section in deciding.iter_mut().filter(|_| diagnosis.has_path) {
+            section.rows.retain(|row| row.rank < EVENTS_BESIDE_A_PATH);
+        }
+        diagnosis.sections.extend(deciding);
     }
 }
 
@@ -201,7 +208,7 @@ fn add_doubts(diagnosis: &mut Diagnosis, run: &Run, explanation: &Explanation, h
             "分析被中断；重放这次运行可以得到完整的报告"
         );
         diagnosis.remarks.insert(0, vec![(Label::Note, text)]);
-    } else if !has_step && !diagnosis.has_suspect() && !diagnosis.has_path() {
+    } else if !has_step && !diagnosis.has_suspect() && !diagnosis.has_path {
         let text = say!("the kit has not found the faulty line", "工具没有找到出错的那一行");
         diagnosis.remark(Label::Note, text);
     }

@@ -7,9 +7,9 @@ use explain::{Finding, Kind};
 use trace::file::Trace;
 use trace::paths::{Anchor, Lead};
 use trace::states::Record;
-use trace::{Event, EventKind};
+use trace::{Event, EventKind, Party};
 
-const MAX_LEADS: usize = 4;
+const MAX_LEADS: usize = 5;
 
 /// A path covers this many seconds, unless its operation or its request is known to take longer.
 const USUAL_SECONDS: f64 = 0.15;
@@ -31,17 +31,56 @@ pub(super) fn of(kept: &KeptRun, findings: &[Finding]) -> Vec<Lead> {
     let evidence = violation.into_iter().flat_map(|(evidence, _)| evidence.iter().rev().copied());
     let mut events = Vec::new();
     for event in rows.iter().filter_map(|row| row.event).chain(evidence) {
-        let event = numbered(trace, event).filter(|it| has_path(it) && !events.contains(it));
-        events.extend(event);
+        let Some(event) = numbered(trace, event).filter(|it| has_path(it)) else { continue };
+        for event in answer_to(trace, event).into_iter().chain([event]) {
+            events.extend((!events.contains(&event)).then_some(event));
+        }
     }
-    // A clerk only passes on what a server has replied, unless no server has.
+    // A clerk only passes on what a server has replied, unless no server has. A read only shows
+    // what a write has done.
     let lacks_reply = rows.iter().any(|row| row.text.id == "story-without-reply");
     let is_return = |event: &Event| matches!(event.what, EventKind::Returned { .. });
     events.truncate(MAX_LEADS);
-    sorted::sort_by_key(&mut events, |event| is_return(event) != lacks_reply);
+    let is_of_read = |event: &Event| match &event.what {
+        EventKind::Returned { result, .. } => !result.is_empty(),
+        _ => false,
+    };
+    sorted::sort_by_key(&mut events, |it| {
+        (is_return(it) != lacks_reply, is_of_read(it) != lacks_reply)
+    });
     let has_index = violation.is_some_and(|(_, has_index)| has_index);
     let own = of_failing_thread(kept, has_index);
-    own.into_iter().chain(events.into_iter().map(|event| of_event(trace, event))).collect()
+    let is_stall = findings.iter().any(|finding| finding.kind.is_about_progress());
+    let is_open =
+        CauseId::from_id(&kept.run.failure_cause().id).is_some_and(CauseId::is_of_open_call);
+    let lead = |event: &Event| {
+        let has_not_ended =
+            matches!(event.what, EventKind::Arrived { .. } | EventKind::Called { .. });
+        Lead { is_stall: is_stall || is_open && has_not_ended, ..of_event(trace, event) }
+    };
+    own.into_iter().chain(events.into_iter().map(lead)).collect()
+}
+
+/// Returns the event in which a handler has answered this request, or last answered this operation.
+fn answer_to<'t>(trace: &'t Trace, event: &Event) -> Option<&'t Event> {
+    let (before, after) =
+        trace.events.split_at(trace.events.partition_point(|it| it.number < event.number));
+    let answered = |event: &'t Event| match &event.what {
+        EventKind::Answered { call, .. } => Some((event, call)),
+        _ => None,
+    };
+    let found = match &event.what {
+        EventKind::Sent { call, .. } => {
+            after.iter().filter_map(answered).find(|it| it.1.number == call.number)
+        }
+        EventKind::Returned { client, .. } => {
+            let is_beginning = |it: &&Event| matches!(it.what, EventKind::Called { client: own, .. } if own == *client);
+            let during = before.iter().rev().take_while(|it| !is_beginning(it));
+            during.filter_map(answered).find(|it| it.1.from == Some(Party::Client(*client)))
+        }
+        _ => None,
+    };
+    found.map(|(event, _)| event)
 }
 
 fn numbered(trace: &Trace, number: u64) -> Option<&Event> {
@@ -92,12 +131,20 @@ fn of_event(trace: &Trace, event: &Event) -> Lead {
         period: (from - slack, until + slack),
         server: event.what.server().map(|server| trace.header.server_name(server)),
         transition: None,
+        is_stall: false,
     }
 }
 
 fn of_thread(name: Option<&str>, server: Option<String>, at: f64) -> Lead {
     let anchor = Anchor::Thread(name.map(String::from));
-    Lead { anchor, at, period: (at - USUAL_SECONDS, at + 1e-6), server, transition: None }
+    Lead {
+        anchor,
+        at,
+        period: (at - USUAL_SECONDS, at + 1e-6),
+        server,
+        transition: None,
+        is_stall: false,
+    }
 }
 
 fn of_transition(trace: &Trace, wrong: &Finding) -> Option<Lead> {
@@ -123,5 +170,7 @@ fn of_failing_thread(kept: &KeptRun, has_index: bool) -> Option<Lead> {
     let server = failed_at.thread.split_once('/').map(|(server, _)| server.to_owned());
     let is_of_rule = cause.kind == CauseKind::BrokenRule && (has_index || server.is_some());
     let name = is_of_rule.then_some(failed_at.thread.as_str());
-    (is_of_rule || cause.is(CauseId::Deadlock)).then(|| of_thread(name, server, failed_at.seconds))
+    let mut lead = of_thread(name, server, failed_at.seconds);
+    lead.period.1 += PRECISION_OF_RECORDS;
+    (is_of_rule || cause.is(CauseId::Deadlock)).then_some(lead)
 }

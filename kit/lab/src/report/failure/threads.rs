@@ -114,10 +114,13 @@ fn is_wrong_result(id: CauseId) -> bool {
     id.is_of_service() && !id.is_of_open_call() && !waits.contains(&id)
 }
 
-/// Returns the innermost line of the learner on a thread's stack.
+/// Returns the innermost line of the learner on a thread's stack. A wrapper around a lock counts
+/// only if its thread holds a lock, because the call of the wrapper is then quoted too.
 fn waiting_line(row: &ThreadRow) -> Option<&str> {
     let mut places = row.place.iter().chain(&row.callers).map(String::as_str);
-    places.find(|place| SourceLine::at(place).is_some())
+    let is_telling = |line: SourceLine| !line.is_in_wrapper || !row.held_locks.is_empty();
+    let telling = places.clone().find(|place| SourceLine::at(place).is_some_and(is_telling));
+    telling.or_else(|| places.find(|place| SourceLine::at(place).is_some()))
 }
 
 fn quote_wait(diagnosis: &mut Diagnosis, row: &ThreadRow, reason: Reason) {
