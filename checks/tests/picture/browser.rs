@@ -37,6 +37,8 @@ pub struct Screen {
 }
 
 pub const LAPTOP: Screen = Screen { width: 1366, height: 768, is_dark: false, is_phone: false };
+pub const HALF: Screen = Screen { width: 800, ..LAPTOP };
+pub const LARGE: Screen = Screen { width: 1920, height: 1080, ..LAPTOP };
 pub const PHONE: Screen = Screen { width: 390, height: 800, is_dark: false, is_phone: true };
 
 impl Browser {
@@ -150,6 +152,12 @@ impl Browser {
     pub fn load(&mut self, page: &Path) {
         self.say("Page.navigate", json!({"url": format!("file://{}", page.display())}));
         while self.hear("the page")["method"] != "Page.loadEventFired" {}
+    }
+
+    pub fn reload(&mut self) {
+        self.say("Page.reload", json!({}));
+        while self.hear("the page")["method"] != "Page.loadEventFired" {}
+        self.frame();
     }
 
     /// Waits until all changes are painted.

@@ -3,7 +3,7 @@
 //! `rejoin_2b` of a Raft with `staff/zoo/bugs/conflicts-kept.patch`, next to the same seed without
 //! that bug.
 
-use super::{done, lab, of, pictures, shown};
+use super::{done, drawn, of, pictures, shown};
 use crate::browser::{Browser, LAPTOP, Screen};
 use crate::diagnosis::assert_calm;
 use crate::history::stale_read;
@@ -59,13 +59,7 @@ fn the_guide_says_what_there_is_to_see() {
 #[test]
 fn a_race_for_the_guide() {
     let Some(mut browser) = Browser::start("guide-race") else { return };
-    let folder = pictures().join("paused-start");
-    fs::create_dir_all(&folder).expect("cannot write to target/");
-    let stored = course::root().join("checks/tests/picture/paused_start");
-    for file in fs::read_dir(stored).expect("the run is stored").flatten() {
-        fs::copy(file.path(), folder.join(file.file_name())).expect("cannot write to target/");
-    }
-    browser.open(&lab(&["picture", &folder.to_string_lossy()]), LAPTOP);
+    browser.open(&drawn("paused-start", "paused_start"), LAPTOP);
     let title = browser.text("document.querySelector('h1').textContent");
     assert_eq!(title, "race: request_vote ran between two lines of start");
     let lanes = "page.view.subject.causeRows.map((row) => page.view.subject.lane(row))

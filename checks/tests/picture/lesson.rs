@@ -109,7 +109,7 @@ fn the_timeline_follows_each_jump_although_its_rows_are_moving() {
 }
 
 /// Makes client 2 read this value, and lets the run fail because of it.
-fn spoil_read(trace: &mut Trace, value: &str) {
+pub fn spoil_read(trace: &mut Trace, value: &str) {
     let events = &mut trace.events;
     let is_read = |what: &EventKind| matches!(what, EventKind::Returned { client: 2, .. });
     let read = events.iter_mut().rfind(|event| is_read(&event.what)).expect("client 2 reads");

@@ -14,6 +14,7 @@ mod ring;
 mod sample;
 mod service;
 mod sharded;
+mod stepping;
 mod unusual;
 
 use browser::{Browser, LAPTOP, PHONE, Screen};
@@ -33,10 +34,15 @@ fn pictures() -> PathBuf {
     fs::canonicalize(folder).expect("the directory was just created")
 }
 
-/// Returns a browser that shows a picture, or `None` if there is no browser.
-fn shown(name: &str, picture: &Picture, screen: Screen) -> Option<Browser> {
+fn written(name: &str, picture: &Picture) -> PathBuf {
     let page = pictures().join(format!("{name}.html"));
     fs::write(&page, picture.html()).expect("cannot write to target/");
+    page
+}
+
+/// Returns a browser that shows a picture, or `None` if there is no browser.
+fn shown(name: &str, picture: &Picture, screen: Screen) -> Option<Browser> {
+    let page = written(name, picture);
     let mut browser = Browser::start(name)?;
     browser.open(&page, screen);
     Some(browser)
@@ -64,6 +70,17 @@ fn lab(arguments: &[&str]) -> PathBuf {
     course::root().join(String::from_utf8_lossy(&output.stdout).trim())
 }
 
+/// Draws a stored run with the runner, and returns the path of the page.
+fn drawn(name: &str, run: &str) -> PathBuf {
+    let folder = pictures().join(name);
+    fs::create_dir_all(&folder).expect("cannot write to target/");
+    let stored = course::root().join("checks/tests/picture").join(run);
+    for file in fs::read_dir(stored).expect("the run is stored").flatten() {
+        fs::copy(file.path(), folder.join(file.file_name())).expect("cannot write to target/");
+    }
+    lab(&["picture", &folder.to_string_lossy()])
+}
+
 fn of(trace: Trace) -> Picture {
     Picture { trace: Some(trace), ..Picture::default() }
 }
@@ -73,7 +90,7 @@ fn of(trace: Trace) -> Picture {
 fn done(name: &str, mut browser: Browser) {
     browser.screenshot("html", &pictures().join(format!("{name}.png")));
     assert_eq!(browser.problems, [] as [String; 0]);
-    if browser.number("innerWidth") == f64::from(LAPTOP.width) {
+    if browser.number("innerWidth") > f64::from(PHONE.width) {
         assert_eq!(browser.value(include_str!("legible.js")), serde_json::json!([]));
     }
     contrast::check(&mut browser);
@@ -111,6 +128,8 @@ fn arrow_keys_step_and_the_table_shows_what_changed() {
     let vote = "document.querySelectorAll('.state tbody tr:not(.books)')[1].cells[2].textContent";
     assert_eq!(browser.text(vote), "S0");
     let lines = "document.querySelector('#event .text').textContent";
+    browser.press("ArrowUp");
+    assert_eq!(browser.text(lines), "S1 → S0 receives: vote granted, t2");
     browser.press("ArrowUp");
     assert_eq!(browser.text(lines), "S1 → S0 vote granted, t2");
     assert_eq!(browser.text("document.querySelector('.state .changed').textContent"), "S0");

@@ -19,7 +19,16 @@ pub fn all(browser: &mut Browser, selector: &str, property: &str) -> Vec<String>
 }
 
 fn go_to_text(browser: &mut Browser, text: &str) {
-    browser.value(&format!("page.view.go(page.view.search({text:?})[0])"));
+    go_to_match(browser, text, 0);
+}
+
+/// A negative position counts from the last match.
+fn go_to_match(browser: &mut Browser, text: &str, position: i32) {
+    browser.value(&format!(
+        "page.search.field.value = {text:?}, page.search.run(),
+        page.view.go(page.view.chart.hits.at({position})),
+        page.search.field.value = '', page.search.run()"
+    ));
 }
 
 /// What the view of a server has shown last before an event.
@@ -90,6 +99,7 @@ fn compare_server(browser: &mut Browser, trace: &Trace, number: usize, now: &Eve
 fn the_ring_agrees_with_the_events_whenever_a_request_is_sent() {
     for test in ["paper-figure-8", "persist_1_2c"] {
         let Some((trace, mut browser)) = played(test, test) else { return };
+        browser.value("page.view.hiddenKinds.clear(), page.view.filter()");
         let last = browser.number("page.view.subject.times.at(-1)") - 0.01;
         let is_sent = |event: &&Event| {
             matches!(event.what, EventKind::Sent { .. }) && event.at.as_secs_f64() < last
@@ -183,7 +193,7 @@ fn links_are_cut_from_their_step_until_they_are_healed() {
     ] {
         let Some((_, mut browser)) = played(test, test) else { return };
         assert_eq!(all(&mut browser, "[data-cut]", "it").len(), 0);
-        browser.value(&format!("page.view.go(page.view.search({after:?}).at(-1))"));
+        go_to_match(&mut browser, after, -1);
         assert_eq!(all(&mut browser, "[data-cut]", "it").len(), 0);
         go_to_text(&mut browser, during);
         assert_eq!(all(&mut browser, "[data-cut]", "it").len(), count);

@@ -39,7 +39,7 @@ const STYLE: &str = concat!(
 );
 
 /// Each script comes after those that it needs.
-const SCRIPTS: [&str; 24] = [
+const SCRIPTS: [&str; 26] = [
     include_str!("page/data.js"),
     include_str!("page/past.js"),
     include_str!("page/rows.js"),
@@ -63,6 +63,8 @@ const SCRIPTS: [&str; 24] = [
     include_str!("page/view.js"),
     include_str!("page/keys.js"),
     include_str!("page/controls.js"),
+    include_str!("page/search.js"),
+    include_str!("page/address.js"),
     include_str!("page/main.js"),
 ];
 

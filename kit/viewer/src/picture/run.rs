@@ -21,6 +21,9 @@ use trace::file::Trace;
 /// The largest number of causes that a row contains. A violation keeps all of its causes.
 const MAX_CAUSES: usize = 8;
 
+/// Of the rows of a long run, one in this many is near an event of the diagnosis.
+const CONTEXT_SHARE: usize = 10;
+
 /// A run, as the page of a picture reads it.
 #[derive(Serialize)]
 pub(super) struct PageRun {
@@ -219,9 +222,7 @@ fn select_rows(rows: &[Row<'_>], story: &[u64], most: usize) -> (Vec<bool>, Opti
             left -= 1;
         }
     }
-    for (row, is_kept) in rows.iter().zip(&mut kept) {
-        *is_kept |= matches!(row.kind, Kind::WrongStep | Kind::Pause) || story.contains(&row.id);
-    }
+    keep_described(rows, story, most / CONTEXT_SHARE, &mut kept);
     let at = |place: usize| rows[place].event.at.as_secs_f64();
     let count = rows.len() - kept.iter().filter(|kept| **kept).count();
     let mut notice = format!(
@@ -232,8 +233,30 @@ fn select_rows(rows: &[Row<'_>], story: &[u64], most: usize) -> (Vec<bool>, Opti
     );
     if first > 0 {
         notice += &format!(", and all before {:.3} s", at(first));
+        if kept[..first].contains(&true) {
+            notice += " but those near the events of the diagnosis";
+        }
     }
     (kept, Some(notice))
+}
+
+/// Keeps the rows that the diagnosis describes with their whole calls, and `room` more rows around
+/// them.
+fn keep_described(rows: &[Row<'_>], story: &[u64], room: usize, kept: &mut [bool]) {
+    let is_described = |place: &usize| {
+        matches!(rows[*place].kind, Kind::WrongStep | Kind::Pause)
+            || story.contains(&rows[*place].id)
+    };
+    let described = Vec::from_iter((0..rows.len()).filter(is_described));
+    let call = |row: &Row<'_>| row.event.what.call().map(|call| call.number);
+    let calls = Vec::from_iter(described.iter().filter_map(|place| call(&rows[*place])));
+    let reach = room / 2 / described.len().max(1);
+    for place in described {
+        kept[place.saturating_sub(reach)..rows.len().min(place + reach + 1)].fill(true);
+    }
+    for (row, is_kept) in rows.iter().zip(kept.iter_mut()) {
+        *is_kept |= call(row).is_some_and(|own| calls.contains(&own));
+    }
 }
 
 fn is_scenario_row(kind: Kind) -> bool {

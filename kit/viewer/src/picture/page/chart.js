@@ -28,6 +28,8 @@ class Chart {
     /** How important the text of each row is (`LEVEL`). */
     this.levels = new Uint8Array(subject.count);
     this.hiddenLanes = new Set();
+    /** The rows that the search has found, in order. */
+    this.hits = [];
     /** The boxes of the labels that are painted. */
     this.labels = [];
     this.element = document.createElement("div");
@@ -75,18 +77,19 @@ class Chart {
     return true;
   }
 
-  /** Text on the lanes, readable on any background. It is left out if there is no room. */
+  /** Text on the lanes, readable on any background. Returns whether there was room for it. */
   label(words, x, y, color) {
     const { context } = this;
     const { width } = context.measureText(words);
     const share = { center: 0.5, right: 1 }[context.textAlign] ?? 0;
-    if (!this.claim(x - width * share, y, width)) return;
+    if (!this.claim(x - width * share, y, width)) return false;
     context.lineWidth = 3;
     context.lineJoin = "round";
     context.strokeStyle = colors.page;
     context.strokeText(words, x, y);
     context.fillStyle = color;
     context.fillText(words, x, y);
+    return true;
   }
 
   // Layout.
@@ -95,10 +98,11 @@ class Chart {
     const scale = this.scale ?? (window.devicePixelRatio || 1);
     const { clientWidth, clientHeight } = this.canvas;
     const isFirst = !this.height;
-    [this.width, this.height] = [clientWidth, clientHeight];
+    this.textScale = textScale();
+    [this.width, this.height] = [clientWidth / this.textScale, clientHeight / this.textScale];
     this.canvas.width = Math.round(clientWidth * scale);
     this.canvas.height = Math.round(clientHeight * scale);
-    this.context.setTransform(scale, 0, 0, scale, 0, 0);
+    this.context.setTransform(scale * this.textScale, 0, 0, scale * this.textScale, 0, 0);
     this.placeLanes();
     if (isFirst && clientHeight) this.reveal(this.cursor, OPENING_SHARE);
     // Paint immediately, because the canvas is empty now.
@@ -212,6 +216,11 @@ class Chart {
 }
 
 const UI_FONT = "system-ui, -apple-system, 'Segoe UI', Roboto, 'Noto Sans', sans-serif";
+
+/** A large screen enlarges everything by this factor (style.css). */
+function textScale() {
+  return Number(getComputedStyle(document.documentElement).getPropertyValue("--scale"));
+}
 
 function prefersStillness() {
   return matchMedia("(prefers-reduced-motion: reduce)").matches;

@@ -7,7 +7,7 @@ const colors = {};
 /** Reads the current colours: light or dark. */
 function readColors() {
   const style = getComputedStyle(document.documentElement);
-  for (const name of ["page", "ink", "soft", "faint", "line", "cursor", "bad", "good", "shade"]) {
+  for (const name of "page ink soft faint line cursor found bad good shade".split(" ")) {
     colors[name] = style.getPropertyValue(`--${name}`).trim();
   }
   colors.terms = Array.from({ length: TERM_COLORS }, (_, at) =>

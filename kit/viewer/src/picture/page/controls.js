@@ -17,7 +17,7 @@ const KEYS = [
   ["+  −  0", "zoom in, zoom out, show everything"],
   ["h", "hide or show heartbeats"],
   ["m", "show or hide the filters, the search and the whole run"],
-  ["/", "search; Enter goes to the next match"],
+  ["/", "search; Enter goes to the next match, and Shift+Enter to the previous one"],
 ];
 
 /** A filter for each kind that occurs, with the number of its events and a sample of its
@@ -147,7 +147,11 @@ cause: a wrong transition, a wrong result, or the pause of a race from its line 
       says("In the ring, an arc is what is left of an election timeout. Requests are round, and \
 replies square: V RequestVote, E AppendEntries, S a snapshot, C a client, M any other. \
 Small ones are heartbeats. A bar across a link stops the calls of the server next to it."),
-      says("In the table, a dashed entry is not known to be committed."),
+      says("In the table, a dashed entry is not known to be committed. Without a view, ≥ marks \
+the highest commit index in a server's messages."),
+      page.data.runs[0]?.shards && says("Each shard has a line beside a group. It is solid while \
+the group serves the shard, dotted while the group waits for it, and pale until the group has \
+deleted what it gave up. A box has the number of a configuration, and an arrow that of a shard."),
       says("While the filters are shown, a click on a server's name hides it.")));
   page.byId("help-button").onclick = () => page.byId("help").showModal();
 }

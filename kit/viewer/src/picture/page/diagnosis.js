@@ -21,7 +21,13 @@ function showDiagnosis(page, run, headline) {
   ];
   const options = groups.flat();
   const lines = [...diagnosis.quotes, ...diagnosis.evidence, ...diagnosis.remarks];
-  const rows = lines.map(({ moment }) => (run?.count ? run.rowAt(moment) : -1));
+  // A quote stands for the moment at which its line ran, and the evidence for what that changed.
+  const rowOf = (line) => (line.place ? run.rowAt(line.moment) : run.rowOfChange(line.moment));
+  const rows = lines.map((line) => (run?.count ? rowOf(line) : -1));
+  if (run?.count) {
+    run.described = [...options, title]
+      .map((line, at) => ({ line, row: rows[at] >= 0 ? rows[at] : run.failure }));
+  }
   let selected = -1;
   const select = (chosen) => {
     selected = chosen;

@@ -16,14 +16,12 @@ const ANSWER_SECONDS = 0.8;
 const LOST_WAY = 0.45;
 
 class Film {
-  constructor(run) {
+  constructor(run, isShown) {
     this.run = run;
+    this.isShown = isShown;
     const { times, count } = run;
     const slowness = new Float64Array(count).fill(SLOW_MOTION);
-    // Following the Raft of every group would take minutes.
-    const skipped = run.isServiceScenario && run.groups.length > 1 ? "vehp" : "";
-    for (const { kind, from, to } of run.arrows) {
-      if (skipped.includes(kind)) continue;
+    for (const { kind, from, to } of run.arrows.filter(isShown)) {
       const needed = flightSeconds(kind) / (times[to] - times[from]);
       if (needed <= SLOW_MOTION || needed === Infinity) continue;
       for (let row = from; row < to; row += 1) slowness[row] = Math.max(slowness[row], needed);
@@ -61,7 +59,7 @@ class Film {
   flights(row, position) {
     const flights = [];
     const first = Math.min(row, lowerBound(this.positions, position - FLIGHT_SECONDS));
-    for (const arrow of this.run.arrowsBetween(first, row)) {
+    for (const arrow of this.run.arrowsBetween(first, row).filter(this.isShown)) {
       const age = (position - this.positions[arrow.from]) / flightSeconds(arrow.kind);
       if (arrow.open && age < 1) {
         const isLost = arrow.why && age > LOST_WAY;

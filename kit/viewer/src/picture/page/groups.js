@@ -12,6 +12,9 @@ const NARROW_SHARD_PIXELS = { pitch: 2, before: 7, after: 3 };
 /** Room before a group without shards. */
 const GROUP_PIXELS = 8;
 
+/** The places along an arrow at which its number may stand. */
+const LABEL_SHARES = [0.3, 0.45, 0.6, 0.15, 0.75, 0.9];
+
 /** The state of a shard in a group, by its letter. */
 const HOLDS = { s: "serves", w: "waits for", k: "has not reported deleting" };
 
@@ -56,7 +59,10 @@ Object.assign(Run.prototype, {
 
   drawShards(chart) {
     for (const group of this.groups) drawHolds(chart, group);
-    for (const move of this.data.shards?.moves ?? []) drawMove(chart, move);
+    // The arrows that matter most get the first choice of a place for their numbers.
+    const weight = (move) => 2 * isBrightMove(chart, move) + !move[3];
+    const moves = [...this.data.shards?.moves ?? []].sort((one, it) => weight(it) - weight(one));
+    for (const label of moves.map((move) => drawMove(chart, move))) label?.();
   },
 
   /** The names of the groups, above those of their servers. */
@@ -170,14 +176,20 @@ function drawHold(context, hold, x, top, bottom) {
   context.setLineDash([]);
 }
 
-/** A shard that moves. If it never arrives, its arrow ends at the last event. */
-function drawMove(chart, [shard, gaveUp, from, arrived, to]) {
+function isBrightMove(chart, [, gaveUp, , arrived]) {
+  return !chart.past || chart.isLit(gaveUp) || chart.isLit(arrived || chart.subject.count - 1);
+}
+
+/** A shard that moves. If it never arrives, its arrow ends at the last event. Returns the function
+ * that writes its number, at the first free place on the visible part of the arrow. */
+function drawMove(chart, move) {
+  const [shard, gaveUp, from, arrived, to] = move;
   const { context, subject: run } = chart;
   const last = arrived || run.count - 1;
   if (gaveUp > chart.last || last < chart.first || from === to) return;
   const [x, y] = [run.shardX(chart, from, shard), chart.middle(gaveUp)];
   const [toX, toY] = [run.shardX(chart, to, shard), chart.middle(last)];
-  const isBright = !chart.past || chart.isLit(gaveUp) || chart.isLit(last);
+  const isBright = isBrightMove(chart, move);
   context.strokeStyle = context.fillStyle = isBright ? colors.ink : colors.faint;
   context.lineWidth = 1.6;
   context.setLineDash(arrived ? [] : [6, 4]);
@@ -186,9 +198,13 @@ function drawMove(chart, [shard, gaveUp, from, arrived, to]) {
   if (arrived) drawHead(context, Math.atan2(toY - y, toX - x), toX, toY);
   else drawLoss(context, toX, toY, 0);
   if (chart.zoom < 8) return;
-  context.font = chart.smallFont;
-  context.textAlign = "center";
-  context.textBaseline = "middle";
-  const color = isBright ? colors.ink : colors.soft;
-  chart.label(`${shard}`, x + (toX - x) * 0.3, y + (toY - y) * 0.3, color);
+  const shareAt = (edge) => Math.max(0, Math.min(1, (edge - y) / (toY - y)));
+  const [top, bottom] = toY > y ? [shareAt(8), shareAt(chart.height - 8)] : [0, 1];
+  return () => {
+    context.font = chart.smallFont;
+    context.textAlign = "center";
+    context.textBaseline = "middle";
+    LABEL_SHARES.map((share) => top + (bottom - top) * share).some((share) => chart.label(
+      `${shard}`, x + (toX - x) * share, y + (toY - y) * share, isBright ? colors.ink : colors.soft));
+  };
 }

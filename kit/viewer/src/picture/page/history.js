@@ -59,6 +59,15 @@ class History {
     return this.times[row].toFixed(isShort || page.isLesson ? 3 : 4);
   }
 
+  /** The row at which an operation of the timeline begins or ends, if this key has it. */
+  rowOfOperation(operation, run, row) {
+    if (!operation) return undefined;
+    const distance = ({ call }) => Math.abs(call - run.times[operation.called]);
+    const own = this.operations.filter(({ client }) => `${client}` === `${operation.client}`)
+      .find((it) => distance(it) <= SAME_SECONDS * (run.data.simulated ? 1 : 1000));
+    return row === operation.returned ? own?.last : own?.first;
+  }
+
   isStop(row) { return this.stops.includes(row); }
   lane(row) { return this.clients.indexOf(this.events[row].operation?.client) + 1; }
   laneWeights(hidden) {

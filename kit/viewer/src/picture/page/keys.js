@@ -11,9 +11,6 @@ function showKeys(box, page) {
     return option;
   }));
   select.setAttribute("aria-label", "Key");
-  select.onchange = () => {
-    page.shown.views = [new View(new History(data, select.value), page)];
-    page.open(page.views.indexOf(page.shown));
-  };
+  select.onchange = () => page.showKey(select.value);
   box.replaceChildren(select);
 }

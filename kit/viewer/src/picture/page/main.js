@@ -32,9 +32,11 @@ const page = {
     if (run?.count) this.player = new Player(this.views[0].views[0], this);
     showHelp(this);
     this.showTabs();
+    this.search = new Search(this);
     this.listen();
     listenToKeys(this);
     this.open(0);
+    this.address = new Address(this);
     performance.mark("drawn");
   },
 
@@ -61,14 +63,42 @@ const page = {
     this.byId("charts").replaceChildren(...shown.views.map((view) => view.chart.element));
     document.body.classList.toggle("beside", shown.views.length > 1);
     document.body.classList.toggle("history", !this.view.subject.states);
-    if (this.view.subject.states) showKinds(this.byId("kinds"), shown.views);
-    else showKeys(this.byId("kinds"), this);
+    this.showFilters();
     for (const view of shown.views) {
       if (view.isOpen) continue;
       view.isOpen = true;
       view.begin(this.hasFailed || !view.subject.states);
     }
     this.show(this.view);
+    this.search.run();
+  },
+
+  showFilters() {
+    if (this.view.subject.states) showKinds(this.byId("kinds"), this.shown.views);
+    else showKeys(this.byId("kinds"), this);
+    this.byId("fold").ariaPressed = this.view.folds;
+  },
+
+  /** Shows the history of another key. */
+  showKey(key) {
+    const { data, key: shown } = this.view.subject;
+    if (key === shown || !data.operations.some((it) => it.key === key)) return;
+    this.shown.views = [new View(new History(data, key), this)];
+    this.open(this.views.indexOf(this.shown));
+  },
+
+  /** A time that cannot be read gets a message, and hides nothing. */
+  filterByTime() {
+    const fields = [this.byId("from"), this.byId("to")];
+    const [from, to] = fields.map(({ value }) => (value.trim() ? secondsIn(value) : undefined));
+    const problems = [from, to].map((it) => (Number.isNaN(it) ? "Write seconds, such as 1.5" : ""));
+    if (from > to) problems[1] = "This time is before the first one";
+    fields.forEach((field, at) => field.setCustomValidity(problems[at]));
+    const isValid = fields.every((field) => field.reportValidity());
+    for (const view of this.shown.views) {
+      view.window = isValid ? [from ?? -Infinity, to ?? Infinity] : [-Infinity, Infinity];
+      view.filter();
+    }
   },
 
   /** Moves every view to the moment of a row of the timeline. */
@@ -77,7 +107,8 @@ const page = {
     for (const view of this.views.flatMap(({ views }) => views)) {
       const { times, count } = view.subject;
       const atThatTime = Math.min(count - 1, lowerBound(times, run.times[row] - SAME_SECONDS));
-      view.opens = view.subject === run ? row : atThatTime;
+      const ofClient = view.subject.rowOfOperation?.(run.service?.operationAt(row), run, row);
+      view.opens = view.subject === run ? row : ofClient ?? atThatTime;
       if (view.isOpen) view.moveTo(view.opens);
     }
   },
@@ -97,17 +128,19 @@ const page = {
       showOperation(this.byId("event"), subject, chart.cursor);
       const isStated = this.byId("failure").textContent.includes(subject.data.reason);
       this.byId("state").replaceChildren(element("p", "", isStated ? "" : subject.data.reason));
-      return;
+    } else {
+      this.showRow(view);
+      this.player.follow();
     }
-    this.showRow(view);
-    this.player.follow();
+    this.search.mark();
   },
 
-  showRow({ subject, chart }) {
+  /** While the film plays, the state may be that of a hidden row after the cursor. */
+  showRow({ subject, chart }, row = chart.cursor) {
     // The table comes first. It measures its panel, which is slow after any change of the page.
-    showState(this.byId("state"), subject, chart.cursor, this.player.group);
+    showState(this.byId("state"), subject, row, this.player.group);
     showEvent(this.byId("event"), subject, chart.cursor);
-    this.byId("service").replaceChildren(...subject.service?.tablesAt(chart.cursor) ?? []);
+    this.byId("service").replaceChildren(...subject.service?.tablesAt(row) ?? []);
   },
 
   /** If there are two runs, shows only their states, because there is no room for more. */
@@ -146,20 +179,9 @@ const page = {
       fold.setAttribute("aria-pressed", String(folds));
       each((view) => { view.folds = folds; view.lay(); });
     };
-    const [from, to] = [this.byId("from"), this.byId("to")];
-    from.onchange = to.onchange = () => {
-      const number = (field, otherwise) => (field.value.trim() ? Number(field.value) : otherwise);
-      each((view) => {
-        view.window = [number(from, -Infinity), number(to, Infinity)];
-        view.filter();
-      });
-    };
-    const search = this.byId("search");
-    search.oninput = () => {
-      const { length } = this.view.search(search.value);
-      this.byId("found").textContent = search.value ? `${length.toLocaleString("en")} found` : "";
-    };
-    search.onkeydown = (event) => { if (event.key === "Enter") this.view.nextHit(); };
+    this.byId("from").onchange = this.byId("to").onchange = () => this.filterByTime();
+    // A button that kept the focus after a click would take the space bar from the player.
+    addEventListener("click", ({ target, detail }) => detail && target.closest("button")?.blur());
     matchMedia("(prefers-color-scheme: dark)").onchange = () => this.recolor();
     addEventListener("beforeprint", () => this.recolor(true));
     addEventListener("afterprint", () => this.recolor());
@@ -177,6 +199,12 @@ const page = {
     }
   },
 };
+
+/** Reads "1.5", "1,5", "1.5 s" or "1500 ms". Returns NaN for anything else. */
+function secondsIn(text) {
+  const [, number, unit] = text.trim().match(/^(\d*[.,]?\d+|\d+[.,]) *(m?s)?$/i) ?? [];
+  return Number(number?.replace(",", ".")) / (unit?.length === 2 ? 1000 : 1);
+}
 
 function aboutRun(run, hasPassed) {
   const { seed, simulated } = run.data;

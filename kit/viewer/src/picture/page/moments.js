@@ -70,14 +70,25 @@ Object.assign(Run.prototype, {
 
   /** The rows of the pause, each with the change that it has made and the message for it. */
   rowsAroundPause() {
-    return this.pause.flatMap((row, at) => {
-      const end = Math.min(this.pause[at + 1] ?? this.count, row + ROWS_UNTIL_CHANGE);
-      for (let next = row + 1; next < end; next += 1) {
-        const isOwn = this.kind(next) === "r" && this.thread(next) === this.thread(row);
-        if (isOwn) return [row, next, ...this.causes(next)];
-      }
-      return [row];
+    return this.pause.flatMap((row) => {
+      const change = this.changeAfter(row);
+      return change === row ? [row] : [row, change, ...this.causes(change)];
     });
+  },
+
+  /** Like `rowAt`, but a moment of the pause includes the change that its thread has made. */
+  rowOfChange(moment) {
+    const row = this.rowAt(moment);
+    return this.pause.includes(row) ? this.changeAfter(row) : row;
+  },
+
+  /** The row of the change that follows a row of the pause, or else that row. */
+  changeAfter(row) {
+    const end = Math.min(this.pause.find((it) => it > row) ?? this.count, row + ROWS_UNTIL_CHANGE);
+    for (let next = row + 1; next < end; next += 1) {
+      if (this.kind(next) === "r" && this.thread(next) === this.thread(row)) return next;
+    }
+    return row;
   },
 });
 

@@ -21,6 +21,7 @@ Chart.prototype.paint = function paint() {
   this.worded = wordedRows(this);
   this.labels = [];
   paintCursor(this);
+  paintHits(this);
   this.subject.draw(this);
   let time = "";
   for (const worded of this.worded) time = paintRow(this, worded, time);
@@ -33,6 +34,19 @@ function paintCursor(chart) {
   const half = Math.max(9, chart.rowHeight(cursor) / 2);
   context.fillStyle = colors.cursor;
   context.fillRect(0, y - half, chart.width, half * 2);
+}
+
+/** A match of the search has a bar at the right edge, and a shade behind its text. */
+function paintHits(chart) {
+  const { context, hits, textX, width } = chart;
+  for (const row of hits.slice(lowerBound(hits, chart.first), lowerBound(hits, chart.last + 1))) {
+    const height = Math.max(2, chart.rowHeight(row) - 2);
+    const top = chart.middle(row) - height / 2;
+    context.fillStyle = colors.found;
+    context.fillRect(textX - 3, top, width - textX + 3, height);
+    context.fillStyle = colors.ink;
+    context.fillRect(width - 3, top, 3, height);
+  }
 }
 
 /** The rows that show their text: the most important row for every few pixels. */

@@ -4,24 +4,29 @@
 /** After a longer pause between two frames, as in a hidden tab, the film does not jump. */
 const LONGEST_FRAME_SECONDS = 0.25;
 
+/** So many moments of the film show how much room the text above the ring will need. */
+const RING_SAMPLES = 24;
+
 class Player {
   constructor(view, page) {
     this.view = view;
     this.page = page;
-    this.film = new Film(view.subject);
+    this.film = new Film(view.subject, () => true);
     this.position = 0;
+    /** The row that the film has reached. The cursor stays at the last one that is shown. */
+    this.row = 0;
     /** The request for the next frame, while the film plays. */
     this.playing = 0;
     const { groups } = view.subject;
     const choice = page.byId("group");
     choice.hidden = groups.length < 2;
     choice.append(...groups.map(({ name }) => element("option", "", name)));
-    choice.onchange = () => this.seek(this.position, view.chart.cursor);
+    choice.onchange = () => this.seek(this.position, this.row);
     page.byId("play").onclick = () => this.toggle();
     page.byId("rewind").onclick = () => view.rewind();
     page.byId("back").onclick = () => view.step(-1);
     page.byId("forward").onclick = () => view.step(1);
-    // The row at the cursor may be of a hidden kind.
+    // The row at the cursor may be folded.
     page.byId("seek").onchange = () => view.lay(false);
     page.byId("seek").oninput = ({ target }) =>
       this.seek((this.film.length * target.value) / target.max);
@@ -41,8 +46,37 @@ class Player {
   /** Follows a cursor that the reader has moved. */
   follow() {
     this.pause();
-    this.position = this.film.positions[this.view.chart.cursor];
+    this.row = this.view.chart.cursor;
+    this.position = this.film.positions[this.row];
+    this.ringTop = 0;
+    this.holdRing();
     this.draw();
+  }
+
+  /** The film neither shows a hidden message, nor slows down for it. */
+  refilter() {
+    const { chart, subject, hiddenKinds } = this.view;
+    const isShown = ({ kind, fromLane, toLane }) =>
+      !hiddenKinds.has(kind) && chart.showsLane(fromLane) && chart.showsLane(toLane);
+    const wasPlaying = this.playing;
+    this.pause();
+    this.film = new Film(subject, isShown);
+    this.position = this.film.positions[this.row];
+    if (this.drawnGroup) this.draw();
+    if (wasPlaying) this.play();
+  }
+
+  /** The text above the ring changes its height. While the film plays, the ring stays below the
+   * lowest place that it has needed. */
+  holdRing() {
+    const ring = this.page.byId("ring");
+    ring.style.translate = "";
+    if (!this.playing) return;
+    const panel = this.page.byId("panel");
+    const top = (ring.getBoundingClientRect().top - panel.getBoundingClientRect().top) / textScale()
+      + panel.scrollTop;
+    this.ringTop = Math.max(this.ringTop, top);
+    ring.style.translate = `0 ${this.ringTop - top}px`;
   }
 
   toggle() {
@@ -50,6 +84,7 @@ class Player {
     if (!this.playing) return this.play();
     this.pause();
     this.view.lay(false);
+    this.page.address.update(false);
   }
 
   play() {
@@ -77,6 +112,12 @@ class Player {
       this.toggle();
     };
     this.playing = requestAnimationFrame(frame);
+    for (let sample = 0; sample <= RING_SAMPLES; sample += 1) {
+      const row = film.rowAt(end + ((this.position - end) * sample) / RING_SAMPLES);
+      page.showRow(view, row);
+      showCaption(page.byId("caption"), film.run, row);
+      this.holdRing();
+    }
     page.byId("play").textContent = "Pause";
     // A screen reader could not keep up with the events. It still reads the captions.
     page.byId("event").ariaLive = "off";
@@ -87,7 +128,6 @@ class Player {
     this.playing = 0;
     this.page.byId("play").textContent = "Play";
     this.page.byId("event").ariaLive = "polite";
-    this.page.byId("event").style.minHeight = "";
   }
 
   changeSpeed(by) {
@@ -98,24 +138,25 @@ class Player {
   seek(position, row = this.film.rowAt(position)) {
     const { chart } = this.view;
     this.position = position;
-    if (row !== chart.cursor || this.group !== this.drawnGroup) {
-      chart.cursor = row;
-      chart.reveal(row);
-      // While the film plays, the event's box never shrinks, so that the ring stays in its place.
-      const box = this.page.byId("event");
-      if (this.playing) box.style.minHeight = `${box.offsetHeight}px`;
-      this.page.showRow(this.view);
+    if (row !== this.row || this.group !== this.drawnGroup) {
+      this.row = row;
+      const shown = chart.shown.lastIndexOf(1, row);
+      chart.cursor = shown < 0 ? row : shown;
+      chart.reveal(chart.cursor);
+      this.page.showRow(this.view, row);
     }
     this.draw();
   }
 
   draw() {
-    const { film, page } = this;
-    const row = this.view.chart.cursor;
+    const { film, page, row } = this;
     const position = prefersStillness() ? film.positions[row] : this.position;
     this.drawnGroup = this.group;
     drawRing(page.byId("ring"), film, this.group, row, position);
     showCaption(page.byId("caption"), film.run, row);
+    if (this.playing) this.holdRing();
+    page.byId("back").ariaDisabled = this.view.chart.cursor === 0;
+    page.byId("forward").ariaDisabled = this.view.chart.cursor === film.run.count - 1;
     const seek = page.byId("seek");
     seek.value = film.length ? (seek.max * this.position) / film.length : 0;
     seek.ariaValueText = `${film.run.clock(row)} s`;

@@ -10,11 +10,12 @@ function listen(chart) {
   const fingers = new Map();
   let moved = 0;
   let spread = 0;
+  const place = ({ offsetX, offsetY }) => [offsetX, offsetY].map((it) => it / chart.textScale);
   canvas.addEventListener("wheel", (event) => {
     event.preventDefault();
     const lines = event.deltaMode === 1 ? 20 : 1;
     if (event.ctrlKey || event.metaKey) {
-      chart.zoomBy(Math.exp(-event.deltaY * lines * 0.004), event.offsetY);
+      chart.zoomBy(Math.exp(-event.deltaY * lines * 0.004), place(event)[1]);
     } else chart.scrollBy(event.deltaY * lines);
   }, { passive: false });
   canvas.addEventListener("pointerdown", (event) => {
@@ -25,17 +26,17 @@ function listen(chart) {
   });
   canvas.addEventListener("pointermove", (event) => {
     const before = fingers.get(event.pointerId);
-    if (!before) return chart.on.hover(under(chart, event.offsetX, event.offsetY), event);
+    if (!before) return chart.on.hover(under(chart, ...place(event)), event);
     fingers.set(event.pointerId, event);
     moved += Math.abs(event.clientY - before.clientY) + Math.abs(event.clientX - before.clientX);
     if (fingers.size === 1 && moved > CLICK_PIXELS) {
       chart.on.hover(null, event);
-      chart.scrollBy(before.clientY - event.clientY);
+      chart.scrollBy((before.clientY - event.clientY) / chart.textScale);
     }
     if (fingers.size === 2) {
       const [one, other] = [...fingers.values()];
       const now = Math.hypot(one.clientX - other.clientX, one.clientY - other.clientY);
-      if (spread) chart.zoomBy(now / spread, (one.offsetY + other.offsetY) / 2);
+      if (spread) chart.zoomBy(now / spread, (place(one)[1] + place(other)[1]) / 2);
       spread = now;
     }
   });
@@ -43,7 +44,7 @@ function listen(chart) {
     const isClick = fingers.size === 1 && moved <= CLICK_PIXELS;
     fingers.delete(event.pointerId);
     if (!isClick) return;
-    const found = under(chart, event.offsetX, event.offsetY);
+    const found = under(chart, ...place(event));
     if (found) chart.on.choose(found.row);
   });
   canvas.addEventListener("pointercancel", (event) => fingers.delete(event.pointerId));

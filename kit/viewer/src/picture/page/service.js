@@ -21,6 +21,7 @@ class Service {
 
   tablesAt(row) {
     const called = this.operations.filter((operation) => operation.called <= row);
+    this.current = this.operationAt(row);
     return [
       ...this.keyTable(called, row),
       ...this.lockTable(row),
@@ -28,6 +29,15 @@ class Service {
       ...this.clientTable(called, row),
       ...this.ownerTable(row),
     ];
+  }
+
+  /** The operation that begins or ends at a row, or to whose request the row belongs. */
+  operationAt(row) {
+    const sent = callOf(this.run, row)[0] ?? row;
+    const own = this.operations.find(({ called, returned }) => called === row || returned === row);
+    if (own || this.run.lane(sent) !== CLIENT_LANE) return own;
+    const client = this.run.text(sent).match(/\d+/)?.[0];
+    return this.operations.findLast((it) => `${it.client}` === client && it.called <= sent);
   }
 
   /** The committed commands that the diagnosis describes, or else the latest ones. */
@@ -66,9 +76,14 @@ class Service {
   clientTable(called, row) {
     const clients = latestBy(called, "client");
     const main = this.hasKeys ? called.filter(({ key }) => key !== null) : called;
-    const recent = [...main.slice(-RECENT_OPERATIONS), ...clients.slice(0, MOST_CLIENTS)];
+    const recent = [...main.slice(-RECENT_OPERATIONS), ...clients.slice(0, MOST_CLIENTS),
+      this.current];
     const lines = called.filter((operation) => operation.is_evidence || recent.includes(operation))
-      .map((operation) => this.operationLine(operation, row));
+      .map((operation) => {
+        const line = this.operationLine(operation, row);
+        line.classList.toggle("current", operation === this.current);
+        return line;
+      });
     const title = titleOfPart("Clients", clients.length, MOST_CLIENTS);
     return titledTable("clients", title, ["client", "operation", "result"], lines);
   }
@@ -86,7 +101,7 @@ class Service {
   }
 
   keyTable(called, row) {
-    const blamed = called.filter((operation) => operation === this.wrong);
+    const blamed = called.filter((it) => it === this.wrong || it === this.current);
     const keys = latestBy([...called, ...blamed].filter(({ key }) => key !== null), "key");
     if (!keys.length) return [];
     const shown = keys.slice(0, MOST_KEYS).sort((one, other) => one.key.localeCompare(other.key));

@@ -125,10 +125,14 @@ function serverRow(run, server, row, at, columns) {
   const commit = valueAt(state.commit, row, 0);
   for (const column of columns) line.append(cell(log, column, commit, column.last >= from));
   line.append(
-    element("td", `number ${changed(state.commit)}`, `${commit}`),
+    element("td", `number ${changed(state.commit)}`,
+      run.hasViews ? `${commit}` : atLeast(commit)),
     element("td", `number ${changed(state.applied)}`, `${valueAt(state.applied, row, 0)}`));
   return line;
 }
+
+/** Messages show only a lower bound of a commit index. */
+function atLeast(index) { return index ? `≥${index}` : "–"; }
 
 /** Entries of a log: their term, and whether the server knows that they are committed. */
 function cell(log, { first, last }, commit, isNew) {

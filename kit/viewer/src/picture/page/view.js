@@ -45,6 +45,7 @@ class View {
       chart.shown[row] = isShown ? 1 : 0;
     }
     this.lay(moves);
+    if (this === this.page.player?.view) this.page.player.refilter();
   }
 
   lay(moves = true) {
@@ -77,14 +78,16 @@ class View {
     this.go(this.hiddenKinds.has("b") ? kinds.lastIndexOf("b") + 1 : 0);
   }
 
-  /** Goes to the next or the previous visible row. If rows are folded, only those that led here
-   * count. */
+  /** Goes to the next or the previous row that passes the filters, or else to any. */
   step(by) {
     const { chart, subject } = this;
-    const isStep = (row) => chart.isLit(row) || (chart.shows(row) && !(chart.past && this.folds));
+    const isRow = (row) => row >= 0 && row < subject.count;
+    if (!isRow(chart.cursor + by)) return;
     let row = chart.cursor + by;
-    while (row >= 0 && row < subject.count && !isStep(row)) row += by;
-    if (subject.count && row >= 0 && row < subject.count) this.go(row);
+    // Even a hidden row may have changed the state from which a wrong transition began.
+    const isExact = by < 0 && subject.kind(chart.cursor) === "w";
+    while (!isExact && isRow(row) && !chart.isLit(row) && !chart.shows(row)) row += by;
+    this.go(isRow(row) ? row : chart.cursor + by);
   }
 
   stop(by) {
@@ -98,6 +101,7 @@ class View {
   choose(row) {
     const { chart, subject } = this;
     if (row !== null) chart.cursor = row;
+    this.chosen = row;
     this.showsStory = false;
     chart.past = row === null || !subject.causes ? null : pastOf(subject, row);
     if (chart.past) {
@@ -155,20 +159,5 @@ class View {
       this.lay(false);
     }
     chart.reveal(row, row === story[0] ? 1 - OPENING_SHARE : OPENING_SHARE);
-  }
-
-  /** The rows whose text contains this string. */
-  search(text) {
-    const wanted = text.toLowerCase();
-    this.hits = [];
-    for (let row = 0; wanted && row < this.subject.count; row += 1) {
-      if (this.subject.text(row).toLowerCase().includes(wanted)) this.hits.push(row);
-    }
-    return this.hits;
-  }
-
-  nextHit() {
-    if (!this.hits?.length) return;
-    this.go(this.hits.find((row) => row > this.chart.cursor) ?? this.hits[0]);
   }
 }
