@@ -219,6 +219,8 @@ impl Paths {
             Sent { .. } => _ = self.add(Did::Call, 0),
             Saved { .. } => _ = self.add(Did::Save, 0),
             Arrived { .. } | Called { .. } => *self.current() = Thread::default(),
+            // Several threads may have the name of the one that fails.
+            Violated { .. } => self.find_thread(),
             _ => {}
         }
         let (me, last, at) = (thread_number(), self.current().last, now());
@@ -240,9 +242,12 @@ impl Paths {
 
     fn find_thread(&mut self) {
         let (last, at) = (self.threads.get(&thread_number()).and_then(|it| it.last), now());
+        // A thread of the test belongs to a server while it calls that server.
+        let is_own =
+            |name: &String| name.starts_with(&thread_name()) || name == thread::current().name();
         for search in self.searches.iter_mut().filter(|it| is_during(&it.lead, at)) {
             if let (Anchor::Thread(name), Some(_)) = (&search.lead.anchor, last)
-                && name.as_ref().is_none_or(|name| name.starts_with(&thread_name()))
+                && name.as_ref().is_none_or(is_own)
             {
                 search.found = Some((last, 0.0));
             }
@@ -262,7 +267,9 @@ impl Paths {
         let source = self.current().source.take();
         let at = now();
         let is_own = |lead: &Lead| {
-            thread::current().server().is_none_or(|own| lead.server.as_deref() == Some(&*own))
+            let is_anywhere = lead.server.is_none() && matches!(lead.anchor, Anchor::Thread(_));
+            let server = thread::current().server();
+            is_anywhere || server.is_none_or(|own| lead.server.as_deref() == Some(&*own))
         };
         self.searches.iter().find(|it| is_during(&it.lead, at) && is_own(&it.lead))?;
         let step = self.push(did, object, source)?;

@@ -18,7 +18,8 @@ pub struct Lead {
     pub at: f64,
     /// The replay follows threads only between these two times, because stacks are slow to read.
     pub period: (f64, f64),
-    /// It follows the threads of this server, and those of no server.
+    /// It follows the threads of this server, and those of no server. A [thread](Anchor::Thread)
+    /// without a server may call any.
     pub server: Option<String>,
     /// When the wrong transition has ended, if the lead stands for one.
     pub transition: Option<f64>,
