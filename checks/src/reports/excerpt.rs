@@ -34,14 +34,18 @@ pub fn excerpt(output: &str, parts: &str) -> Result<String> {
     Ok(text)
 }
 
-/// Replaces the quoted code with dots if it has a guess, which is a rule of the reference.
+/// Replaces the quoted code with dots if it has a guess, which is a rule of the reference, or is in
+/// a row of a path.
 pub fn without_code(sample: &str) -> String {
     let has_guess = sample.contains("^ guess");
     let hidden = |line: &str| match line.split_once(" | ") {
         Some((number, code)) if has_guess && number.trim().parse::<u32>().is_ok() => {
             format!("{}...\n", line.strip_suffix(code.trim_start()).unwrap_or_default())
         }
-        _ => format!("{line}\n"),
+        _ => match line.split_once("`: ") {
+            Some((place, _)) if place.contains(".rs:") => format!("{place}`: ...\n"),
+            _ => format!("{line}\n"),
+        },
     };
     sample.lines().map(hidden).collect()
 }

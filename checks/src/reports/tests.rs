@@ -52,6 +52,7 @@ fn code_is_hidden_only_if_it_has_a_guess() {
     assert_eq!(without_code(OUTPUT), OUTPUT.replace("if a {", "...").replace("b();", "..."));
     let observed = OUTPUT.replace("guess", "cause");
     assert_eq!(without_code(&observed), observed);
+    assert_eq!(without_code("  a.rs:9 `get`: if a {\n"), "  a.rs:9 `get`: ...\n");
 }
 
 #[test]

@@ -131,6 +131,15 @@ fn a_child_simulates_its_seeds_or_else_the_one_that_was_set_by_hand() {
 }
 
 #[test]
+fn rust_log_works_like_log() {
+    let filter = |variables: &[(&str, &str)]| read(variables).expect("valid").log_filter;
+    let debug = filter(&[("LOG", "raft=debug")]);
+    assert!(debug.is_some());
+    assert_eq!(filter(&[("RUST_LOG", "raft=debug")]), debug);
+    assert_eq!(filter(&[("RUST_LOG", "warn"), ("LOG", "raft=debug")]), debug);
+}
+
+#[test]
 fn what_is_set_to_nothing_is_not_set() {
     let names =
         TestRequest::default().all_variables().map(|(name, _)| (name, "")).collect::<Vec<_>>();

@@ -99,3 +99,28 @@ fn term_of_leader(call: &Call) -> Option<u64> {
         _ => None,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// After S0 has sent this to S1, it sends only to S2, and S1 starts an election.
+    fn is_noted(to_follower: &str, later: &str) -> bool {
+        let steps = format!(
+            "a: S0 -> S1 AppendEntries t1{to_follower}\nat 400\nS0 -> S2 AppendEntries t1 matched\n\
+             S1 -> S2 RequestVote t2{later}"
+        );
+        let mut silence = Silence::default();
+        trace_text::trace(&steps).events.iter().for_each(|it| silence.see(&it.what, it.at));
+        silence.note().is_some()
+    }
+
+    #[test]
+    fn a_leader_is_silent_only_if_it_neither_waits_nor_sends_late_nor_changes_members() {
+        assert!(is_noted(" matched", ""));
+        assert!(!is_noted("", ""));
+        assert!(!is_noted(" matched", "\nS0 -> S1 AppendEntries t1"));
+        assert!(!is_noted(" matched", "\nS0 asked S0 S2"));
+        assert!(!is_noted(" matched\nat 300\nS0 -> S1 AppendEntries t1 matched", ""));
+    }
+}

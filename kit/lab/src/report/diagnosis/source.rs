@@ -10,9 +10,6 @@ use std::path::{Component, Path};
 /// A statement is shown with at most this many of its other lines.
 const MAX_OTHER_LINES: usize = 2;
 
-/// A function with at most this many lines decides nothing by itself.
-const MAX_WRAPPER_LINES: usize = 1;
-
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct SourceLine {
     pub file: String,
@@ -127,8 +124,9 @@ fn is_wrapper(lines: &[&str]) -> bool {
     let passes_on =
         |line: &&str| ["Guard", "Fn(", "FnOnce(", "FnMut("].iter().any(|it| line.contains(it));
     let body = lines[end + 1..].iter().filter(|line| !code_of(line).is_empty());
-    let mut body = body.take_while(|line| indentation(line) > indentation(lines[0]));
-    lines[..=end].iter().any(passes_on) || body.nth(MAX_WRAPPER_LINES).is_none()
+    let body = Vec::from_iter(body.take_while(|line| indentation(line) > indentation(lines[0])));
+    // A single line decides nothing by itself, unless it contains a closure.
+    lines[..=end].iter().any(passes_on) || matches!(body[..], [line] if !line.contains('|'))
 }
 
 /// Returns the first line and the name of the function that contains the last of these lines.

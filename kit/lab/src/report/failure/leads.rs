@@ -102,6 +102,7 @@ fn has_path(event: &Event) -> bool {
             | Sharded { .. }
             | Called { .. }
             | Returned { .. }
+            | Logged { about: Some(_), .. }
     )
 }
 
@@ -125,6 +126,10 @@ fn of_event(trace: &Trace, event: &Event) -> Lead {
         _ => (began.unwrap_or(at - USUAL_SECONDS), at),
     };
     let slack = if trace.header.simulated { 1e-6 } else { PRECISION_OF_RECORDS };
+    if let (EventKind::Logged { .. }, Some(thread)) = (&event.what, &event.thread) {
+        // A replay without a log lacks this event.
+        return of_thread(Some(thread), server_of(thread), at);
+    }
     Lead {
         anchor: Anchor::Event(event.what.clone()),
         at,
@@ -133,6 +138,10 @@ fn of_event(trace: &Trace, event: &Event) -> Lead {
         transition: None,
         is_stall: false,
     }
+}
+
+fn server_of(thread: &str) -> Option<String> {
+    thread.split_once('/').map(|(server, _)| server.to_owned())
 }
 
 fn of_thread(name: Option<&str>, server: Option<String>, at: f64) -> Lead {
@@ -167,7 +176,7 @@ fn of_transition(trace: &Trace, wrong: &Finding) -> Option<Lead> {
 /// A deadlock shows in one of its threads, and a wrong index in the thread that has got it.
 fn of_failing_thread(kept: &KeptRun, has_index: bool) -> Option<Lead> {
     let (cause, failed_at) = (kept.run.failure_cause(), kept.run.failed_at.as_ref()?);
-    let server = failed_at.thread.split_once('/').map(|(server, _)| server.to_owned());
+    let server = server_of(&failed_at.thread);
     let is_of_rule = cause.kind == CauseKind::BrokenRule && (has_index || server.is_some());
     let name = is_of_rule.then_some(failed_at.thread.as_str());
     let mut lead = of_thread(name, server, failed_at.seconds);

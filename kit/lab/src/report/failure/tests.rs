@@ -1,5 +1,7 @@
 //! What the diagnosis and the whole report say about each kind of failure.
 
+mod paths;
+
 use super::scene::Scene;
 use super::*;
 use crate::run::artifacts::REPORT_FILE;
