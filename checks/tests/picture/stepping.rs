@@ -1,4 +1,4 @@
-//! What a student does with the picture of a failure: steps through it, reloads it, and searches it.
+//! What a student does with the picture of a failure: stepping, reloading and searching.
 
 use super::{done, drawn, of, played, shown, written};
 use crate::browser::{Browser, HALF, LAPTOP, LARGE};

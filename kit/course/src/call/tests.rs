@@ -38,12 +38,12 @@ fn every_switch_follows_one_rule() {
 }
 
 #[test]
-fn only_the_settings_of_2026_6_count_in_the_environment() {
+fn only_these_settings_count_in_the_environment() {
     let released = "ALONE BACKEND BARE BUG CHECK CLIENT CLOCK COURSE DEADLINE DIR DIRS \
         EDITION EVENTS FILE FILES FIRST FOLLOW FOR FROM FULL GIT HISTORIES JOBS JSON KEEP \
         KEPT KEY LATE LEVEL LOG MODE N NAMES NETWORK OPTIMIZED OUT PARTS PCT POS PREEMPT RECORD \
-        REORDER REPORTS RESUME RULES RUN RUNS SEED SEEDS SERVERS SHARD SLOW SPARE STEPS SURW TEST \
-        TO TOPICS";
+        REORDER REPORTS RESUME RULES RUN RUNS RUST_LOG SEED SEEDS SERVERS SHARD SLOW SPARE STEPS \
+        SURW TEST TO TOPICS";
     let inherited = settings::rows().filter(|row| row.inherited != Inherited::Never);
     let names: std::collections::BTreeSet<&str> = inherited.flat_map(Row::names).collect();
     assert_eq!(names, released.split(' ').collect());

@@ -195,7 +195,8 @@ fn a_story_ends_with_the_operation_that_was_wrong() {
         "{SHARDED}\nclient 1 called | get \"k2\"\nclient 1 returned | no key\nG1.1 restarted"
     );
     let rows = told(&steps, CauseId::ReadsLastWrite, "lost");
-    assert_eq!(rows[3..], ["client 1: get \"k2\" returns no key"]);
+    assert_eq!(rows.len(), 4);
+    assert!(rows[3].starts_with("client 1: get \"k2\" returns no key, although"), "{rows:?}");
 }
 
 #[test]

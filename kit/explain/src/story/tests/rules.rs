@@ -39,7 +39,7 @@ fn a_write_that_returns_without_a_reply_says_so() {
     let write = "client 1 called | append \"a\" \"x\"
         client 1 -> S0 KV.Append | Append
         client 1 returned |";
-    assert_shows(&wrong_read(&[write, &get("S0", "old")]), &["its last call got no reply"]);
+    assert_shows(&wrong_read(&[write, &get("S0", "old")]), &["no reply to its last request"]);
 }
 
 #[test]

@@ -50,7 +50,7 @@ pub(crate) fn diagnose(explanation: &Explanation, step: Option<&FailedStep>) -> 
     if let Some(step) = step {
         failed_step::add_to(&mut diagnosis, step);
     }
-    // The headline of a wrong transition names its own rule, and the test's is only that of the harm.
+    // The headline of a wrong transition names its own rule. The test's is only that of the harm.
     let has_own_rule = diagnosis.moment == Moment::WrongStep && diagnosis.harm.is_some();
     let expected = statement.as_ref().and_then(|said| said.expected.as_ref());
     if let Some(expected) = expected.filter(|_| !has_own_rule) {

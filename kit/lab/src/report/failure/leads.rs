@@ -74,7 +74,10 @@ fn answer_to<'t>(trace: &'t Trace, event: &Event) -> Option<&'t Event> {
             after.iter().filter_map(answered).find(|it| it.1.number == call.number)
         }
         EventKind::Returned { client, .. } => {
-            let is_beginning = |it: &&Event| matches!(it.what, EventKind::Called { client: own, .. } if own == *client);
+            let is_beginning = |it: &&Event| match it.what {
+                EventKind::Called { client: own, .. } => own == *client,
+                _ => false,
+            };
             let during = before.iter().rev().take_while(|it| !is_beginning(it));
             during.filter_map(answered).find(|it| it.1.from == Some(Party::Client(*client)))
         }

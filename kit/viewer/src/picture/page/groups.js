@@ -205,6 +205,7 @@ function drawMove(chart, move) {
     context.textAlign = "center";
     context.textBaseline = "middle";
     LABEL_SHARES.map((share) => top + (bottom - top) * share).some((share) => chart.label(
-      `${shard}`, x + (toX - x) * share, y + (toY - y) * share, isBright ? colors.ink : colors.soft));
+      `${shard}`, x + (toX - x) * share, y + (toY - y) * share,
+      isBright ? colors.ink : colors.soft));
   };
 }

@@ -10,7 +10,7 @@ fn step(did: Did, stack: &[&String]) -> PathStep {
 }
 
 fn lock() -> String {
-    line_with("raft/src/raft.rs", "self.shared.state.lock()")
+    line_with("raft/src/raft.rs", "let mut state = self.shared.state.lock()")
 }
 
 fn words(id: CauseId, is_stall: bool, steps: Vec<PathStep>) -> String {
