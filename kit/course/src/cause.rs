@@ -40,7 +40,7 @@ pub struct Cause {
     /// The log `index` or the `client` that the failure concerns, the `part` and the `task` that
     /// are open, the text of a `missing_append` or a `repeated_append`, or a `spoiled_byte` in it.
     /// If a value is too long, `surplus_byte` is its first wrong byte, and `surplus_text` is the
-    /// text from there.
+    /// text from there. `submitted` is the command of a submit that has got another's answer.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub values: BTreeMap<String, String>,
     /// The ids of other causes and of clues that may explain this failure.

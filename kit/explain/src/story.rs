@@ -143,7 +143,9 @@ fn story<'t>(
     let threads = evidence.run.failed_at.as_ref().map_or(&[][..], |failed| &failed.waiting.rows);
     match id {
         CauseId::LogTooLong | CauseId::SnapshotSize => disks::story(&timeline, id),
-        _ if journal::is_in(timeline.trace) => journal::story(&timeline, id),
+        _ if journal::is_in(timeline.trace) => {
+            journal::story(&timeline, &evidence.run.failure_cause())
+        }
         CauseId::OperationSpeed => slow::story(&timeline),
         CauseId::TimeLimit | CauseId::ClerkAnswered if slow::is_progressing(&timeline, id) => {
             slow::story(&timeline)

@@ -318,6 +318,7 @@ impl Submits {
                 SubmitOwnAnswer,
                 "on {server}, `submit` of command {command} got the answer of command {answered}"
             )
+            .with_value(Some(("submitted", command.to_string())))
         });
         self.answered += 1;
         replicas.answered.insert(command, position);

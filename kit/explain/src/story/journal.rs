@@ -4,7 +4,7 @@
 use super::timeline::Timeline;
 use super::{Row, Story};
 use crate::sentence;
-use course::CauseId;
+use course::{Cause, CauseId};
 use starts::Start;
 use trace::file::Trace;
 use trace::{About, Event, Incarnation, JournalStep};
@@ -30,16 +30,16 @@ pub(super) fn is_in(trace: &Trace) -> bool {
     trace.about().any(|(_, about)| matches!(about, About::Journal { .. }))
 }
 
-pub(super) fn story<'t>(timeline: &Timeline<'t>, cause: CauseId) -> Option<Story<'t>> {
+pub(super) fn story<'t>(timeline: &Timeline<'t>, cause: &Cause) -> Option<Story<'t>> {
     // These stories also say what has not happened.
     if !viewer::gaps::is_whole(timeline.events) {
         return None;
     }
     let notes = timeline.events.iter().filter_map(Note::of).collect();
     let journals = Journals { timeline, notes, starts: starts::of(timeline) };
-    match cause {
+    match CauseId::from_id(&cause.id)? {
         CauseId::SubmitReturns => submit::waiting(&journals),
-        CauseId::SubmitOwnAnswer => submit::with_foreign_answer(&journals),
+        CauseId::SubmitOwnAnswer => submit::with_foreign_answer(&journals, cause),
         CauseId::MinorityStalls => submit::answered_alone(&journals),
         CauseId::LeaderAnswers => submit::unanswered(&journals),
         CauseId::SameCommands | CauseId::CommandAppliedOnce | CauseId::AnsweredIsApplied => {

@@ -23,8 +23,12 @@ pub(super) fn waiting<'t>(journals: &Journals<'_, 't>) -> Option<Story<'t>> {
     story(journals, command, sentence!("submit-stuck", command))
 }
 
-pub(super) fn with_foreign_answer<'t>(journals: &Journals<'_, 't>) -> Option<Story<'t>> {
-    let mut returns = returns(journals).into_iter();
+pub(super) fn with_foreign_answer<'t>(
+    journals: &Journals<'_, 't>,
+    cause: &course::Cause,
+) -> Option<Story<'t>> {
+    let is_named = |own: u64| cause.value("submitted").is_none_or(|it| it == own.to_string());
+    let mut returns = returns(journals).into_iter().filter(|(own, _)| is_named(*own));
     let (command, _) = returns.find(|(own, answer)| answer.is_some_and(|answer| answer != *own))?;
     story(journals, command, sentence!("story-of-submit", command))
 }
