@@ -52,6 +52,7 @@ fn step_and_reload(name: &str, page: &Path) {
         browser.click_on("#more");
         browser.value(&format!("page.view.moveTo({opening})"));
         browser.frame();
+        assert!(is_in_window(&mut browser, "table.state:first-of-type thead"), "{name}");
         done(&name, browser);
     }
 }
@@ -157,6 +158,10 @@ fn a_time_may_have_a_comma_or_a_unit() {
         assert_eq!(rows_from(time), later, "{time}");
     }
     assert_eq!(rows_from("soon"), all.replace("true", "false"));
+    assert_ne!(browser.text("document.activeElement.id"), "from");
+    browser.value("page.byId('from').value = '0.4', page.filterByTime()");
+    browser.press("Home");
+    assert!(browser.number(&format!("page.view.subject.times[{CURSOR}]")) >= 0.4);
 }
 
 #[test]

@@ -39,10 +39,13 @@ struct Step {
     previous: Option<usize>,
     /// The step of another thread that has sent the message, notified, or started this thread.
     source: Option<usize>,
+    /// Whether the thread has waited for anything but a lock since its previous step.
+    follows_rest: bool,
 }
 
 #[derive(Default)]
 struct Thread {
+    has_rested: bool,
     last: Option<usize>,
     /// The source of its next step.
     source: Option<usize>,
@@ -150,7 +153,11 @@ impl Paths {
                 self.add_at(site, Did::Lock, lock);
             }
             Action::Waits(site) => self.on_wait(site),
-            Action::AwaitsNotification(condvar, _) => self.current().awaits = Some(condvar),
+            Action::Rests => self.current().has_rested = true,
+            Action::AwaitsNotification(condvar, _) => {
+                let thread = self.current();
+                (thread.awaits, thread.has_rested) = (Some(condvar), true);
+            }
             Action::Notifies(condvar, site) => {
                 let step = self.add_at(site, Did::Notify, condvar);
                 let woken = self.threads.values_mut().filter(|it| it.awaits == Some(condvar));
@@ -295,8 +302,18 @@ impl Paths {
     fn push(&mut self, did: Did, object: Object, source: Option<usize>) -> Option<usize> {
         (self.steps.len() < MAX_STEPS).then(|| {
             let (thread, previous) = (thread_number(), self.current().last);
-            let stack = Backtrace::force_capture();
-            self.steps.push(Step { thread, did, object, at: now(), stack, previous, source });
+            let (at, stack) = (now(), Backtrace::force_capture());
+            let follows_rest = std::mem::take(&mut self.current().has_rested);
+            self.steps.push(Step {
+                thread,
+                did,
+                object,
+                at,
+                stack,
+                previous,
+                source,
+                follows_rest,
+            });
             self.steps.len() - 1
         })
     }

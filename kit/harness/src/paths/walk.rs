@@ -57,11 +57,14 @@ fn add_work(paths: &Paths, last: usize, depth: usize, steps: &mut Vec<PathStep>)
     }
 }
 
-/// See [`PathStep::gap`]. A call between the two uses makes them separate pieces of work.
+/// See [`PathStep::gap`]. A call between the two uses makes them separate pieces of work, and so
+/// does a rest between two locks.
 fn gap_before(paths: &Paths, index: usize) -> Option<(Vec<String>, Vec<Vec<String>>)> {
     let step = Some(&paths.steps[index]).filter(|it| matches!(it.did, Did::Lock | Did::Send))?;
     let is_alike = |other: &Step| other.did == step.did && other.object == step.object;
-    let own = std::iter::successors(step.previous, |it| paths.steps[*it].previous);
+    let before =
+        |later: &Step| later.previous.filter(|_| !later.follows_rest || step.did == Did::Send);
+    let own = std::iter::successors(before(step), |it| before(&paths.steps[*it]));
     let mut own = own.take(MAX_OWN_STEPS).take_while(|it| paths.steps[*it].did != Did::Call);
     let earlier = own.find(|it| is_alike(&paths.steps[*it]))?;
     let stack = |step: &Step| described(step, &frames(step)).stack;

@@ -121,8 +121,10 @@ pub(super) fn first_word(text: &str, number: usize) -> Option<Range<usize>> {
 /// `lines` begin with the signature of a function.
 fn is_wrapper(lines: &[&str]) -> bool {
     let Some(end) = lines.iter().position(|line| line.contains('{')) else { return false };
-    let passes_on =
-        |line: &&str| ["Guard", "Fn(", "FnOnce(", "FnMut("].iter().any(|it| line.contains(it));
+    let passes_on = |line: &&str| {
+        line.split_once("->").is_some_and(|(_, result)| result.contains("Guard"))
+            || ["Fn(", "FnOnce(", "FnMut("].iter().any(|it| line.contains(it))
+    };
     let body = lines[end + 1..].iter().filter(|line| !code_of(line).is_empty());
     let body = Vec::from_iter(body.take_while(|line| indentation(line) > indentation(lines[0])));
     // A single line decides nothing by itself, unless it contains a closure.

@@ -7,7 +7,7 @@ use explain::{Finding, Kind};
 use trace::file::Trace;
 use trace::paths::{Anchor, Lead};
 use trace::states::Record;
-use trace::{Event, EventKind, Party};
+use trace::{Event, EventKind, Incarnation, Party};
 
 const MAX_LEADS: usize = 5;
 
@@ -50,15 +50,40 @@ pub(super) fn of(kept: &KeptRun, findings: &[Finding]) -> Vec<Lead> {
     });
     let has_index = violation.is_some_and(|(_, has_index)| has_index);
     let own = of_failing_thread(kept, has_index);
-    let is_stall = findings.iter().any(|finding| finding.kind.is_about_progress());
+    let has_backlog = findings.iter().any(|finding| finding.id == "entry-not-applied");
     let is_open =
         CauseId::from_id(&kept.run.failure_cause().id).is_some_and(CauseId::is_of_open_call);
     let lead = |event: &Event| {
-        let has_not_ended =
-            matches!(event.what, EventKind::Arrived { .. } | EventKind::Called { .. });
-        Lead { is_stall: is_stall || is_open && has_not_ended, ..of_event(trace, event) }
+        // Any other thread may rightly wait forever, because it has nothing to do.
+        let is_stall = match event.what {
+            EventKind::Arrived { .. } | EventKind::Called { .. } => is_open,
+            EventKind::Applied { server, .. } | EventKind::AppliedSnapshot { server, .. } => {
+                has_backlog || is_leader_behind(trace, server)
+            }
+            _ => false,
+        };
+        Lead { is_stall, ..of_event(trace, event) }
     };
     own.into_iter().chain(events.into_iter().map(lead)).collect()
+}
+
+/// Whether this server is the last leader that has taken a command, and another server has applied
+/// more. A follower learns from its leader what is committed, so the leader has work too.
+fn is_leader_behind(trace: &Trace, own: Incarnation) -> bool {
+    let (mut leader, mut applied, mut of_others) = ((0, None), 0, 0);
+    for event in &trace.events {
+        match event.what {
+            EventKind::Took { server, term, .. } if term >= leader.0 => {
+                leader = (term, Some(server))
+            }
+            EventKind::Applied { server, index } | EventKind::AppliedSnapshot { server, index } => {
+                let highest = if server == own { &mut applied } else { &mut of_others };
+                *highest = index.max(*highest);
+            }
+            _ => {}
+        }
+    }
+    leader.1 == Some(own) && applied < of_others
 }
 
 /// Returns the event in which a handler has answered this request, or last answered this operation.
@@ -185,4 +210,20 @@ fn of_failing_thread(kept: &KeptRun, has_index: bool) -> Option<Lead> {
     let mut lead = of_thread(name, server, failed_at.seconds);
     lead.period.1 += PRECISION_OF_RECORDS;
     (is_of_rule || cause.is(CauseId::Deadlock)).then_some(lead)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_last_leader_is_known_to_have_work_for_its_applier() {
+        let is_behind = |steps: &str| {
+            let trace = trace_text::trace(&format!("S0 took 1(t1)\nS0 applied 1\n{steps}"));
+            is_leader_behind(&trace, Incarnation { server: 0, number: 1 })
+        };
+        assert!(is_behind("S0 took 2(t1)\nS1 applied 1 2"));
+        assert!(!is_behind("S0 took 2(t1)\nS1 applied 1"));
+        assert!(!is_behind("S0 took 2(t1)\nS1 took 2(t2)\nS1 applied 1 2"));
+    }
 }

@@ -21,8 +21,8 @@ const MAX_ROW_CHARACTERS: usize = 70;
 pub(super) fn add(diagnosis: &mut Diagnosis, explanation: &Explanation) {
     let cause = CauseId::from_id(&explanation.run.failure_cause().id);
     // A service's Raft is taken to work, as long as it makes progress.
-    let is_of_service = cause.is_some_and(CauseId::is_of_service)
-        && explanation.findings.iter().all(|finding| !finding.kind.is_about_progress());
+    let has_progress = explanation.findings.iter().all(|it| !it.kind.is_about_progress());
+    let is_of_service = cause.is_some_and(CauseId::is_of_service) && has_progress;
     let mut steps = Vec::new();
     for path in &explanation.paths {
         let own = path.steps.iter().filter(|it| path.lead.is_stall || it.did != Did::WaitForever);
@@ -37,7 +37,8 @@ pub(super) fn add(diagnosis: &mut Diagnosis, explanation: &Explanation) {
     }
     let stalled = steps.iter().find(|(step, _)| step.did == Did::WaitForever);
     let is_on_top = |line: &SourceLine| !is_of_service || layer(line) == layer(&steps[0].1);
-    let mut gaps = steps.iter().filter(|(_, line)| is_on_top(line));
+    // A cluster that stays stuck is not explained by one moment between two lines.
+    let mut gaps = steps.iter().filter(|(_, line)| has_progress && is_on_top(line));
     let section = if let Some((step, line)) = stalled {
         let since = format!("{:.3}", step.at);
         let text = say!("not woken since {since} s", "{since} 秒起未被唤醒");

@@ -2,7 +2,7 @@
  * return to them. */
 
 /** These only move on from a moment, so Back skips them. */
-const STEP_KEYS = /^(Arrow|Page|[ [\]+=0-]$)/;
+const STEP_KEYS = /^(Arrow|Page|[ [\]+=0m-]$)/;
 
 class Address {
   constructor(page) {
@@ -14,20 +14,22 @@ class Address {
     addEventListener("keyup", ({ key, target }) =>
       this.update(!STEP_KEYS.test(key) && !target.matches("input")));
     addEventListener("change", ({ target }) => this.update(target.id !== "seek"));
-    addEventListener("click", ({ target }) => this.update(!target.closest("#player")));
+    addEventListener("click", ({ target }) => this.update(!target.closest("#player, #more")));
   }
 
   current() {
     const { page } = this;
     const { view } = page;
     if (!view) return "";
+    // A history has no such filters, but the reader may return to the timeline.
+    const filtered = view.subject.states ? view : page.views[0].views[0];
     const values = {
       view: page.views.indexOf(page.shown),
       key: view.subject.key,
       row: view.chart.cursor,
       [view.showsStory ? "story" : "past"]: view.chosen,
-      hide: [...view.hiddenKinds].sort().join(""),
-      lanes: [...view.chart.hiddenLanes].join("-"),
+      hide: [...filtered.hiddenKinds].sort().join(""),
+      lanes: [...filtered.chart.hiddenLanes].join("-"),
       all: view.folds ? "" : 1,
       more: document.body.classList.contains("more") ? 1 : "",
       ...Object.fromEntries(["from", "to", "search"].map((id) => [id, page.byId(id).value])),
@@ -56,11 +58,13 @@ class Address {
     };
     for (const id of ["from", "to", "search"]) page.byId(id).value = values.get(id) ?? "";
     page.showMore(values.has("more"));
-    for (const each of page.shown.views) {
+    const [timeline] = page.views[0].views;
+    for (const each of view.subject.states ? page.shown.views : [timeline]) {
       each.hiddenKinds = new Set(values.get("hide") ?? "");
       each.chart.hiddenLanes = new Set(values.get("lanes")?.split("-").map(Number));
       each.folds = !values.has("all");
       if (each.chart.width) each.chart.placeLanes();
+      each.filter();
     }
     page.showFilters();
     page.filterByTime();

@@ -98,6 +98,7 @@ class Chart {
     const scale = this.scale ?? (window.devicePixelRatio || 1);
     const { clientWidth, clientHeight } = this.canvas;
     const isFirst = !this.height;
+    const hadCursor = this.middle(this.cursor) < this.height;
     this.textScale = textScale();
     [this.width, this.height] = [clientWidth / this.textScale, clientHeight / this.textScale];
     this.canvas.width = Math.round(clientWidth * scale);
@@ -105,6 +106,7 @@ class Chart {
     this.context.setTransform(scale * this.textScale, 0, 0, scale * this.textScale, 0, 0);
     this.placeLanes();
     if (isFirst && clientHeight) this.reveal(this.cursor, OPENING_SHARE);
+    else if (hadCursor && this.middle(this.cursor) > this.height - 20) this.reveal(this.cursor);
     // Paint immediately, because the canvas is empty now.
     this.paint();
   }

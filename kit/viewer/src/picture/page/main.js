@@ -69,6 +69,8 @@ const page = {
       view.isOpen = true;
       view.begin(this.hasFailed || !view.subject.states);
     }
+    const isTimed = this.byId("from").value || this.byId("to").value;
+    if (isTimed || this.view.window.some(Number.isFinite)) this.filterByTime();
     this.show(this.view);
     this.search.run();
   },
@@ -94,7 +96,7 @@ const page = {
     const problems = [from, to].map((it) => (Number.isNaN(it) ? "Write seconds, such as 1.5" : ""));
     if (from > to) problems[1] = "This time is before the first one";
     fields.forEach((field, at) => field.setCustomValidity(problems[at]));
-    const isValid = fields.every((field) => field.reportValidity());
+    const isValid = fields.every((field) => field.validity.valid);
     for (const view of this.shown.views) {
       view.window = isValid ? [from ?? -Infinity, to ?? Infinity] : [-Infinity, Infinity];
       view.filter();
@@ -141,6 +143,11 @@ const page = {
     showState(this.byId("state"), subject, row, this.player.group);
     showEvent(this.byId("event"), subject, chart.cursor);
     this.byId("service").replaceChildren(...subject.service?.tablesAt(row) ?? []);
+    // The table of clients may be below the screen.
+    const { client, text, called, returned } = subject.service?.current ?? {};
+    if (text && ![called, returned].includes(row)) {
+      this.byId("event").append(element("p", "about", `for client ${client}: ${text}`));
+    }
   },
 
   /** If there are two runs, shows only their states, because there is no room for more. */
@@ -179,7 +186,11 @@ const page = {
       fold.setAttribute("aria-pressed", String(folds));
       each((view) => { view.folds = folds; view.lay(); });
     };
-    this.byId("from").onchange = this.byId("to").onchange = () => this.filterByTime();
+    for (const field of [this.byId("from"), this.byId("to")]) {
+      field.onchange = () => this.filterByTime();
+      // The message takes the focus, so it must not appear when the reader leaves the field.
+      field.onkeyup = ({ key }) => key === "Enter" && field.reportValidity();
+    }
     // A button that kept the focus after a click would take the space bar from the player.
     addEventListener("click", ({ target, detail }) => detail && target.closest("button")?.blur());
     matchMedia("(prefers-color-scheme: dark)").onchange = () => this.recolor();

@@ -95,12 +95,14 @@ class Player {
     if (data.film.scenes.length && isAtOpening) view.rewind();
     if (view.chart.past) view.choose(null);
     const story = film.positions[view.epilogue] ?? film.length;
-    if (this.position === story || this.position >= film.length) view.rewind();
+    const last = film.positions[lowerBound(film.run.times, view.window[1])] ?? film.length;
+    const isEarly = film.run.times[this.row] < view.window[0];
+    if (this.position === story || this.position >= last || isEarly) view.rewind();
     // The film stops at a broken rule, so that the reader can predict the harm, and at a wrong
     // answer, which the test may notice much later.
     const rows = [page.data.broken, service?.wrong?.returned];
     const stops = [...rows.map((row) => film.positions[row]), story];
-    const end = stops.find((stop) => this.position < stop) ?? film.length;
+    const end = Math.min(last, stops.find((stop) => this.position < stop) ?? last);
     let before;
     const frame = (now) => {
       const seconds = Math.min(LONGEST_FRAME_SECONDS, (now - (before ?? now)) / 1000);

@@ -33,7 +33,8 @@ class Search {
     const texts = Array.from({ length: subject.count }, (_, row) => {
       const whole = subject.whole?.(row) ?? subject.text(row);
       const words = [subject.label(row), whole, subject.thread?.(row), subject.commentAt?.(row)];
-      return [subject.clock(row), subject.clock(row, true), ...words].join("\n");
+      const number = subject.numbers && `event ${subject.numbers[row]}`;
+      return [subject.clock(row), subject.clock(row, true), number, ...words].join("\n");
     });
     for (const { row, line } of subject.described ?? []) texts[row] += `\n${line.textContent}`;
     return texts.map(comparable);
@@ -44,9 +45,7 @@ class Search {
     const { hits, cursor } = view.chart;
     const next = by > 0 ? hits.find((row) => row > cursor) ?? hits[0]
       : hits.findLast((row) => row < cursor) ?? hits.at(-1);
-    if (next === undefined) return;
-    view.go(next);
-    document.querySelector("#service .current")?.scrollIntoView({ block: "nearest" });
+    if (next !== undefined) view.go(next);
   }
 
   /** Counts the matches, and marks them outside the chart. */
@@ -62,8 +61,8 @@ class Search {
   }
 }
 
-/** The page writes an arrow in two ways. */
-function comparable(text) { return text.trim().toLowerCase().replaceAll("→", "->"); }
+/** A keyboard has no arrow. */
+function comparable(text) { return text.trim().toLowerCase().replaceAll("->", "→"); }
 
 function rangesOf(wanted, box) {
   const ranges = [];

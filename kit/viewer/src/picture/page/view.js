@@ -72,10 +72,11 @@ class View {
     this.page.show(this);
   }
 
-  /** Goes to the first row, or past the start-up if that is hidden. */
+  /** Goes to the first row, or past the start-up and the times that are hidden. */
   rewind() {
-    const kinds = this.subject.data.kinds ?? "";
-    this.go(this.hiddenKinds.has("b") ? kinds.lastIndexOf("b") + 1 : 0);
+    const { data, times, count } = this.subject;
+    const first = this.hiddenKinds.has("b") ? (data.kinds ?? "").lastIndexOf("b") + 1 : 0;
+    this.go(Math.min(count - 1, Math.max(first, lowerBound(times, this.window[0]))));
   }
 
   /** Goes to the next or the previous row that passes the filters, or else to any. */
