@@ -99,6 +99,13 @@ impl Cause {
         self.values.get(name).map(String::as_str)
     }
 
+    /// Whether a deadlock has ended the test, or has made one of its checks fail.
+    #[must_use]
+    pub fn has_deadlock(&self) -> bool {
+        let deadlock = CauseId::Deadlock.as_str();
+        self.id == deadlock || self.suspects.iter().any(|id| id == deadlock)
+    }
+
     /// Failures with the same key most likely have the same bug. Only the key of a panic contains
     /// the place, because the same check may fail in many places of a scenario.
     pub fn key(&self) -> String {

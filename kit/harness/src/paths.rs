@@ -1,4 +1,4 @@
-//! Records the [paths](trace::paths) that the runner asks for, in a simulation or in the replay of
+//! Records the [`paths`] that the runner asks for, in a simulation or in the replay of
 //! a record. This does not change the run.
 
 mod walk;
@@ -254,7 +254,7 @@ impl Paths {
             |name: &String| name.starts_with(&thread_name()) || name == thread::current().name();
         for search in self.searches.iter_mut().filter(|it| is_during(&it.lead, at)) {
             if let (Anchor::Thread(name), Some(_)) = (&search.lead.anchor, last)
-                && name.as_ref().is_none_or(is_own)
+                && is_own(name)
             {
                 search.found = Some((last, 0.0));
             }

@@ -33,8 +33,8 @@ pub enum Anchor {
     /// The path leads to this event. If the event begins a piece of work, as an arrival does, the
     /// path is that work.
     Event(EventKind),
-    /// The path leads to the last action of the thread with this name, or else of any thread.
-    Thread(Option<String>),
+    /// The path leads to the last action of the thread with this name.
+    Thread(String),
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

@@ -1,4 +1,4 @@
-//! Repeats a failed run to get the [paths](trace::paths) of its threads.
+//! Repeats a failed run to get the [`paths`] of its threads.
 
 use crate::run::artifacts::{OUTCOME_FILE, RECORD_FILE};
 use crate::run::runner::Runner;

@@ -74,7 +74,6 @@ fn add_cause(diagnosis: &mut Diagnosis, run: &Run, explanation: &Explanation) ->
         return true;
     }
     if threads::add_deadlock(diagnosis, run) {
-        path::unwrap_quotes(diagnosis, explanation);
         return true;
     }
     let Some(wrong) = explanation.first(Kind::Wrong) else { return false };

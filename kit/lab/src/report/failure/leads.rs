@@ -156,7 +156,7 @@ fn of_event(trace: &Trace, event: &Event) -> Lead {
     let slack = if trace.header.simulated { 1e-6 } else { PRECISION_OF_RECORDS };
     if let (EventKind::Logged { .. }, Some(thread)) = (&event.what, &event.thread) {
         // A replay without a log lacks this event.
-        return of_thread(Some(thread), server_of(thread), at);
+        return of_thread(thread, server_of(thread), at);
     }
     Lead {
         anchor: Anchor::Event(event.what.clone()),
@@ -172,8 +172,8 @@ fn server_of(thread: &str) -> Option<String> {
     thread.split_once('/').map(|(server, _)| server.to_owned())
 }
 
-fn of_thread(name: Option<&str>, server: Option<String>, at: f64) -> Lead {
-    let anchor = Anchor::Thread(name.map(String::from));
+fn of_thread(name: &str, server: Option<String>, at: f64) -> Lead {
+    let anchor = Anchor::Thread(name.to_owned());
     Lead {
         anchor,
         at,
@@ -196,20 +196,19 @@ fn of_transition(trace: &Trace, wrong: &Finding) -> Option<Lead> {
     let server = Some(trace.header.server_name(moment.server));
     let lead = match step.handles.and_then(|number| numbered(trace, number)) {
         Some(event) => of_event(trace, event),
-        None => of_thread(Some(&step.thread), server, step.at),
+        None => of_thread(&step.thread, server, step.at),
     };
     Some(Lead { transition: Some(step.at), ..lead })
 }
 
-/// A deadlock shows in one of its threads, and a wrong index in the thread that has got it.
+/// A wrong index shows in the thread that has got it.
 fn of_failing_thread(kept: &KeptRun, has_index: bool) -> Option<Lead> {
     let (cause, failed_at) = (kept.run.failure_cause(), kept.run.failed_at.as_ref()?);
     let server = server_of(&failed_at.thread);
     let is_of_rule = cause.kind == CauseKind::BrokenRule && (has_index || server.is_some());
-    let name = is_of_rule.then_some(failed_at.thread.as_str());
-    let mut lead = of_thread(name, server, failed_at.seconds);
+    let mut lead = of_thread(&failed_at.thread, server, failed_at.seconds);
     lead.period.1 += PRECISION_OF_RECORDS;
-    (is_of_rule || cause.is(CauseId::Deadlock)).then_some(lead)
+    is_of_rule.then_some(lead)
 }
 
 #[cfg(test)]

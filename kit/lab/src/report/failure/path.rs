@@ -105,20 +105,6 @@ pub(super) fn in_full(explanation: &Explanation) -> Option<Section> {
     Some(section)
 }
 
-/// If a deadlock's lines are in a wrapper around the lock, quotes the wrapper's callers instead.
-pub(super) fn unwrap_quotes(diagnosis: &mut Diagnosis, explanation: &Explanation) {
-    let steps = Vec::from_iter(explanation.paths.iter().flat_map(|path| &path.steps));
-    let wrappers = Vec::from_iter(diagnosis.quotes.iter().map(|quote| quote.line.clone()));
-    for wrapper in wrappers.iter().filter(|line| line.is_in_wrapper) {
-        let place = wrapper.place();
-        for step in steps.iter().filter(|step| step.stack.first() == Some(&place)).take(2) {
-            let Some(line) = caller(&step.stack).filter(|line| line != wrapper) else { continue };
-            diagnosis.quotes.retain(|quote| quote.line != *wrapper);
-            diagnosis.quote_line(line, Reason::Seen, verb(step.did));
-        }
-    }
-}
-
 /// If a function has used a lock or a channel at an earlier line too, returns that line, and the
 /// functions of the threads that have used it in between.
 fn gap(

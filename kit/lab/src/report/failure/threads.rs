@@ -13,10 +13,8 @@ fn rows(run: &Run) -> impl Iterator<Item = &ThreadRow> {
 
 /// Adds the threads that wait for each other in a cycle, if the test has failed for that reason.
 pub(crate) fn add_deadlock(diagnosis: &mut Diagnosis, run: &Run) -> bool {
-    let cause = run.failure_cause();
-    let deadlock = CauseId::Deadlock.as_str();
     // Threads may also form a cycle for a moment, while the test fails for another reason.
-    let has_lasted = cause.id == deadlock || cause.suspects.iter().any(|id| id == deadlock);
+    let has_lasted = run.failure_cause().has_deadlock();
     let is_of_learner = |row: &&ThreadRow| waiting_line(row).is_some();
     let cycle = Vec::from_iter(rows(run).filter(|row| row.is_in_cycle).filter(is_of_learner));
     let Some(first) = cycle.first().filter(|_| has_lasted) else { return false };
@@ -152,11 +150,14 @@ fn call_under_lock(row: &ThreadRow) -> Option<&str> {
     if row.place.iter().any(|place| is_in_holder(&place)) {
         return None;
     }
-    row.callers.iter().find(is_in_holder).or(row.callers.first()).map(String::as_str)
+    // A wrapper that is not on the stack has returned its guard, to an unknown function.
+    let nearest = row.callers.first().filter(|_| !holder.is_in_wrapper);
+    row.callers.iter().find(is_in_holder).or(nearest).map(String::as_str)
 }
 
 fn quote_locks(diagnosis: &mut Diagnosis, row: &ThreadRow, reason: Reason) {
-    for place in &row.held_locks {
+    let is_telling = |place: &&String| SourceLine::at(place).is_some_and(|it| !it.is_in_wrapper);
+    for place in row.held_locks.iter().filter(is_telling) {
         diagnosis.quote(place, reason, say!("took the lock", "加锁"));
     }
 }

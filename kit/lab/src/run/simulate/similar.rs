@@ -105,5 +105,6 @@ fn fails_like(seed: &Run, run: &Run) -> bool {
     let one = seed.failure_cause();
     let other = run.failure_cause();
     let is_at_same_place = one.kind != CauseKind::Panic || one.place == other.place;
-    seed.verdict.is_failure() && one.id == other.id && is_at_same_place
+    let is_same = one.id == other.id || one.has_deadlock() && other.has_deadlock();
+    seed.verdict.is_failure() && is_same && is_at_same_place
 }

@@ -14,7 +14,7 @@ fn lock() -> String {
 }
 
 fn words(id: CauseId, is_stall: bool, steps: Vec<PathStep>) -> String {
-    let anchor = Anchor::Thread(None);
+    let anchor = Anchor::Thread("test".into());
     let lead =
         Lead { anchor, at: 2.0, period: (1.0, 2.0), server: None, transition: None, is_stall };
     let run = failed(CauseKind::Check, id, Vec::new());
@@ -58,6 +58,19 @@ fn the_path_of_a_wrong_result_leaves_out_raft() {
     let steps = vec![step(Did::Lock, &[&lock(), &vote()]), step(Did::Call, &[&clerk])];
     let text = words(CauseId::ReadsLastWrite, false, steps);
     assert!(text.contains(&clerk) && !text.contains("election.rs"), "{text}");
+}
+
+#[test]
+fn the_caller_of_a_deadlocked_function_is_not_said_to_hold_a_wrappers_lock() {
+    let thread = ThreadRow {
+        callers: vec![vote()],
+        held_locks: vec![lock()],
+        is_in_cycle: true,
+        ..applier()
+    };
+    let text = on_screen(&failed(CauseKind::Hang, CauseId::Deadlock, vec![thread]));
+    assert!(text.contains("waits with the lock held") && !text.contains("calls"), "{text}");
+    assert!(!text.contains("raft.rs"), "{text}");
 }
 
 #[test]
