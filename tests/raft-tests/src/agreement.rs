@@ -268,7 +268,7 @@ impl Cluster {
         let seconds = limit.as_secs();
         let wanted = failure!(
             NoAgreement,
-            "no agreement on command {value} within {seconds} s among {servers} servers"
+            "no agreement on {value} within {seconds} s among {servers} servers"
         );
         let wanted = wanted.after_waiting(limit);
         let Some(index) = index else { return wanted };

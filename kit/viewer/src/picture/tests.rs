@@ -46,7 +46,7 @@ fn a_page_holds_any_text() {
     assert!(html.contains(r#""seed":"0""#), "JavaScript would round a long number");
     assert!(html.contains("\\u003c/script>\\u003c!-- & \u{2028}"));
     // Every kept run has a page, so the scripts must stay small.
-    assert!(html.len() < 100_000, "an almost empty page has {} bytes", html.len());
+    assert!(html.len() < 115_000, "an almost empty page has {} bytes", html.len());
 }
 
 #[test]

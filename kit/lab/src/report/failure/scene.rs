@@ -185,14 +185,15 @@ fn servers(ending: &RunEnding, trace: &Trace) -> Vec<String> {
 
 /// `t5 leader, log to 7 (t5), commit 6`, without the values that nothing has shown.
 fn known_state(server: &Server, is_viewed: bool, has_facts: bool) -> String {
+    // The events that show its term may be missing.
+    let is_unknown = server.term == 0 && !is_viewed;
     let role = match server.role {
         _ if !server.is_up => String::from("crashed"),
+        _ if is_unknown => String::from("up"),
         // Only its requests show that a server is a candidate.
         Role::Follower if !is_viewed && !has_facts => String::from("not leader"),
         role => role.to_string(),
     };
-    // The server may have crashed before the first event that is known.
-    let is_unknown = server.term == 0 && !server.is_up;
     let mut state = if is_unknown { role } else { format!("t{} {role}", server.term) };
     if server.is_up && !server.is_connected {
         state += ", disconnected";
