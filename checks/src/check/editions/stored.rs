@@ -20,13 +20,17 @@ pub fn compare_with_release(check: &CheckRun) -> Result<()> {
     let path = |setting: &str, name: &str| format!("{setting}={}", stored.join(name).display());
     let passes = |words: &[&str], output: &str| expect(&mut make(words), true, output);
 
-    let list = passes(&["list"], "")?;
+    // The stored list has MIT's points, and today's has those of the default policy.
+    let words = |text: &str| {
+        let is_word =
+            |it: &&str| it.contains(char::is_alphabetic) && !["no", "points"].contains(it);
+        Vec::from_iter(text.split([' ', '(', ')', '\n']).filter(is_word)).join(" ")
+    };
+    let list = words(&passes(&["list"], "")?);
     // The stored list has another title for the examples, which then came only from the paper.
     let stored_list = read_text(&stored.join("list.txt"))?;
     for line in stored_list.replace("scenarios from the paper", "scenarios of the guide").lines() {
-        // The stored list has other points for 5C.
-        let name = line.split_whitespace().next().filter(|name| name.ends_with("_5c"));
-        require_text("make list", &list, name.unwrap_or(line))?;
+        require_text("make list", &list, &words(line))?;
     }
 
     let tests = "TEST=2 3 4 5 6 beyond-3 hunt-2 hunt-3 hunt-4 hunt-5 hunt-6 examples-3 examples-4";
