@@ -50,8 +50,10 @@ pub(crate) fn diagnose(explanation: &Explanation, step: Option<&FailedStep>) -> 
     if let Some(step) = step {
         failed_step::add_to(&mut diagnosis, step);
     }
-    // The headline of a wrong transition names its own rule. The test's is only that of the harm.
-    let has_own_rule = diagnosis.moment == Moment::WrongStep && diagnosis.harm.is_some();
+    // The headline of a wrong transition names its rule. What the test waited for is no rule.
+    let has_own_rule = diagnosis.moment == Moment::WrongStep
+        && diagnosis.harm.is_some()
+        && run.failure_cause().kind != CauseKind::BrokenRule;
     let expected = statement.as_ref().and_then(|said| said.expected.as_ref());
     if let Some(expected) = expected.filter(|_| !has_own_rule) {
         diagnosis.remark(Label::Expected, expected);

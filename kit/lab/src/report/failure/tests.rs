@@ -91,10 +91,11 @@ fn a_wrong_transition_is_the_headline_and_the_failure_is_its_harm() {
         "guess, in `on_request_vote`",
         "= it handled S0's request; votedFor: S2 -> S0\n",
         "= harm: it went wrong\n",
+        "= expected: one vote a term\n",
     ] {
         assert!(text.contains(part), "{part}: {text}");
     }
-    for noise in ["expected", "1 of 3", "applier", "protocol", "has not found"] {
+    for noise in ["1 of 3", "applier", "protocol", "has not found"] {
         assert!(!text.contains(noise), "{noise}: {text}");
     }
 }
