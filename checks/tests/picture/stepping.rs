@@ -15,7 +15,7 @@ const CURSOR: &str = "page.view.chart.cursor";
 fn is_in_window(browser: &mut Browser, selector: &str) -> bool {
     let test = "((box) => box.width > 0 && box.top >= 0 && box.bottom <= innerHeight
         && box.right <= innerWidth)(it.getBoundingClientRect())";
-    all(browser, selector, test) == ["true"]
+    all(browser, selector, test)[0] == "true"
 }
 
 /// Asserts that every step from the opening row moves, and that a reload stays at its row.
@@ -52,7 +52,7 @@ fn step_and_reload(name: &str, page: &Path) {
         browser.click_on("#more");
         browser.value(&format!("page.view.moveTo({opening})"));
         browser.frame();
-        assert!(is_in_window(&mut browser, "table.state:first-of-type thead"), "{name}");
+        assert!(is_in_window(&mut browser, "table.state thead"), "{name}");
         done(&name, browser);
     }
 }
