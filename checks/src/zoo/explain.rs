@@ -2,8 +2,8 @@
 //! staff/zoo/results/explanations.md. One failed run of each bug is kept ([`corpus`]), so the
 //! explanations can be scored again ([`score`]) without building any bug.
 //!
-//! For each sharded bug, the command also checks the report against the run's events ([`owners`]),
-//! and fails if they differ.
+//! The command fails if a run contradicts its report on the shards ([`owners`]) or on the state of a
+//! server ([`values`]).
 
 mod corpus;
 mod guilt;
@@ -11,6 +11,7 @@ mod owners;
 mod page;
 pub mod right_step;
 mod score;
+mod values;
 
 pub use corpus::{RUN_FOLDER, SOURCES_FOLDER};
 pub use score::explanation_of;
@@ -26,6 +27,7 @@ use page::Row;
 use score::Score;
 use staff::zoo::patch::Kind;
 use std::path::Path;
+use std::time::Duration;
 
 const PAGE: &str = "explanations.md";
 
@@ -62,8 +64,8 @@ pub fn explain(runner: &ZooRunner, arguments: &Arguments) -> Result<String> {
     ))
 }
 
-/// Returns the score of a bug, or `None` if no test has failed. Also compares the sentences about
-/// shards with the run.
+/// Returns the score of a bug, or `None` if no test has failed. Also compares what the report states
+/// with the run.
 fn examine(
     runner: &ZooRunner,
     specimen: &Specimen,
@@ -75,12 +77,19 @@ fn examine(
     let Some(failure) = &bug.failure else { return Ok(None) };
     let explanation = explanation_of(folder, &failure.test)?;
     let events = folder.join(RUN_FOLDER).join(trace::file::NAME);
-    if specimen.patch.crates.iter().any(|name| name.starts_with("shardkv")) && events.exists() {
+    if events.exists() {
         let trace = trace::file::read(&events).map_err(about(&events))?;
-        let Comparison { checked, false_sentences } = owners::compare(&explanation.json, &trace);
-        compared.checked += checked;
+        let mut wrong = Vec::new();
+        if specimen.patch.crates.iter().any(|name| name.starts_with("shardkv")) {
+            let of_shards = owners::compare(&explanation.json, &trace);
+            compared.checked += of_shards.checked;
+            wrong = of_shards.false_sentences;
+        }
+        if let Some(failed_at) = &failure.run.failed_at {
+            wrong.extend(values::contradicted(&trace, Duration::from_secs_f64(failed_at.seconds)));
+        }
         let problem = |sentence| format!("{specimen}: the run contradicts {sentence}");
-        compared.false_sentences.extend(false_sentences.into_iter().map(problem));
+        compared.false_sentences.extend(wrong.into_iter().map(problem));
     }
     Ok(Some(Score::of(explanation, specimen.patch, &bug.guilt, folder)))
 }

@@ -10,11 +10,12 @@ use std::time::Duration;
 use trace::file::{Header, Trace};
 use trace::{Event, EventKind};
 
-/// Checks files of cases. All events of a run belong to one thread.
+/// Checks files of cases. All events belong to one server's thread, except for the test's checks.
 pub(crate) fn check(files: &[(&str, &str)], actual_value: impl Fn(&Trace, &str) -> String) {
     let begin = |header: &Header| Trace::new(header.clone(), Vec::new());
     let see = |trace: &mut Trace, event: &Event| {
-        trace.events.push(Event { thread: Some("S0/ticker".to_owned()), ..event.clone() });
+        let thread = if is_check(event) { "test" } else { "S0/ticker" };
+        trace.events.push(Event { thread: Some(thread.to_owned()), ..event.clone() });
     };
     trace_text::check(files, begin, see, actual_value);
 }
@@ -81,10 +82,6 @@ fn actual_value(trace: &Trace, first: &str, rest: &str) -> String {
 /// Returns the actual value for an expectation about the end of the run, which ended with a
 /// violation or a panic.
 fn ended(trace: &Trace, first: &str, rest: &str) -> String {
-    let is_check = |event: &Event| match &event.what {
-        EventKind::Violated { text, .. } => !text.starts_with("panicked "),
-        _ => false,
-    };
     let explained = match trace.events.iter().any(is_check) {
         true => FailureFocus::Check,
         false => FailureFocus::Panic("S0/ticker"),
@@ -107,6 +104,21 @@ fn ended(trace: &Trace, first: &str, rest: &str) -> String {
         }
     };
     format!("{about}: {told}")
+}
+
+fn is_check(event: &Event) -> bool {
+    matches!(&event.what, EventKind::Violated { text, .. } if !text.starts_with("panicked "))
+}
+
+#[test]
+fn a_check_on_a_servers_thread_follows_from_the_last_change_of_its_log() {
+    let mut trace = trace_text::trace("S0 took 1(t1)\nS1 took 1(t2)\n!! a snapshot is intact");
+    let mut causes = |thread: &str| {
+        trace.events.last_mut().expect("an event").thread = Some(thread.to_owned());
+        actual_value(&trace, "follows", "")
+    };
+    assert_eq!(causes("S1/test-applier").matches("; ").count(), 0);
+    assert!(causes("S1/test-applier").contains("S1") && causes("test").contains("S0"));
 }
 
 fn joined(texts: impl IntoIterator<Item = String>) -> String {
