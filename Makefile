@@ -6,15 +6,23 @@ CARGO ?= cargo
 # Builds and starts a program of this tree. Before its first build, a script checks what the machine
 # lacks, and the user gets a page to read.
 PROGRAM = $(or $(CARGO_TARGET_DIR),$(CARGO_BUILD_TARGET_DIR),target)/debug/$1
-IS_BUILT = $(and $(wildcard $(PROGRAM)),$(shell $(CARGO) --version 2>/dev/null))
-BUILD = CARGO='$(CARGO)' sh kit/lab/build.sh $1
+IS_BUILT = [ -e '$(PROGRAM)' ] && $(CARGO) --version >/dev/null 2>&1
+BUILD = CARGO='$(CARGO)' BUILT='$(if $(DIRECT),$(PROGRAM))' sh kit/lab/build.sh $1
 FIRST_BUILD = CARGO='$(CARGO)' sh kit/lab/needs.sh && $(BUILD) $(FIRST_PAGE)
 FIRST_PAGE = docs/start-here.md
-LAUNCH = $(if $(IS_BUILT),$(BUILD),$(FIRST_BUILD)) && exec env $(CARGO) run --package $1 --quiet --
+ENSURE_BUILT = if $(IS_BUILT); then $(BUILD); else $(FIRST_BUILD); fi
+
+# The runner knows whether Cargo would build it again (kit/lab/src/run/fresh.rs). Only Cargo can
+# pass on its own arguments, as in CARGO='cargo +1.90'.
+DIRECT = $(if $(word 2,$(CARGO)),,$(filter lab,$1))
+RUNNER = env CARGO_MANIFEST_DIR="$$PWD" '$(PROGRAM)'
+IF_CURRENT = $(if $(DIRECT),$(RUNNER) --is-current 2>/dev/null && exec $(RUNNER) $(WORDS);)
 
 # Passes on the target, and the names of the settings on make's command line.
 GIVEN = $(foreach name,$(.VARIABLES),$(if $(findstring command,$(origin $(name))),'$(name)'))
-FORWARD = $(LAUNCH) make '$@' $(GIVEN)
+WORDS = make '$@' $(GIVEN)
+FORWARD = $(IF_CURRENT) $(ENSURE_BUILT) || exit; $(IF_CURRENT) \
+	exec env $(CARGO) run --package $1 --quiet -- $(WORDS)
 
 COMMANDS = next hint list linear events log picture merge replay shrink keep cluster chaos book
 COMMANDS += mapreduce

@@ -3,7 +3,8 @@
 # does for all later builds. The exit code is Cargo's.
 #
 # Usage: build.sh PACKAGE [PAGE]
-# PAGE is given for a first build, as something to read meanwhile.
+# PAGE is given for a first build, as something to read meanwhile. If BUILT names the runner, that
+# remembers the build, so that make can start it without Cargo.
 #
 # Cargo writes into two files, and a background job reads them. So a fault of that job cannot fail
 # the build. This script uses only what POSIX requires.
@@ -93,7 +94,7 @@ end_progress() {
 	[ -z "$is_live" ] || printf '\r\033[K%s' "$(cat "$folder/rows" 2>/dev/null)" >&2
 }
 
-if ! mkdir -m 700 "$folder" 2>/dev/null || ! (echo >"$said") 2>/dev/null; then
+if ! mkdir -m 700 "$folder" 2>/dev/null || ! (echo >"$said" >"$folder/began") 2>/dev/null; then
 	exec $cargo build --quiet --package "$package"
 fi
 show_progress </dev/null >&2 2>/dev/null &
@@ -105,6 +106,9 @@ trap 'end_progress; exit 130' HUP INT TERM
 $cargo build --package "$package" --message-format=json-render-diagnostics >"$messages" 2>"$said"
 code=$?
 end_progress
+if [ $code -eq 0 ] && [ -n "$BUILT" ]; then
+	CARGO_MANIFEST_DIR=$PWD "$BUILT" --was-built "$folder" 2>/dev/null
+fi
 # After a success, `cargo run` repeats any warnings.
 if [ $code -ne 0 ]; then
 	while IFS= read -r line; do

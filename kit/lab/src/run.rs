@@ -5,6 +5,8 @@ mod build_error;
 pub(crate) mod cargo;
 pub(crate) mod contract;
 pub(crate) mod event;
+pub(crate) mod executables;
+pub(crate) mod fresh;
 mod imports;
 pub(crate) mod interrupt;
 pub(crate) mod load;

@@ -1,7 +1,7 @@
 //! Starts the process of a test, waits for its end and collects its output. Also provides the
 //! command line that starts the same process under a debugger.
 
-use crate::run::cargo::Executable;
+use crate::run::executables::Executable;
 use course::{ProcessExit, Supervisor, TestRequest};
 use labos::shell;
 use std::env;

@@ -1,11 +1,13 @@
-//! Chooses the build in which tests run. The request decides, so the same command always runs the
-//! same code, whatever was built before. There are two exceptions. A run that repeats an exchange
-//! without end moves a replay or a hunt's shrinking to the optimized build, and the second look
-//! uses that build if it exists.
+//! Chooses the build in which tests run. The request decides whether the solution is optimized.
+//! There are two exceptions. A run that repeats an exchange without end moves a replay or a hunt's
+//! shrinking to the optimized build, and the second look uses that build if it exists. A seed gives
+//! the same run in every build.
 
 use crate::arguments::TestArguments;
+use crate::run::marks::{is_built_in_background, is_kit_compiled};
 use crate::select::SelectedTest;
-use course::{Mode, OPTIMIZED_BUILD};
+use course::{Mode, OPTIMIZED_BUILD, SortedSet, edition, student_crates};
+use std::path::Path;
 
 /// The most scheduling points that are simulated without optimization. On the answers, they take
 /// about a quarter of the CPU time that the optimized build takes to compile.
@@ -59,6 +61,26 @@ impl Profile {
 
     pub(crate) fn optimized_if(is_optimized: bool) -> Profile {
         if is_optimized { Profile::Optimized } else { Profile::Unoptimized }
+    }
+
+    /// Returns Cargo's options for unoptimized tests on top of the optimized kit, once that exists.
+    /// A seed spends most of its time in the kit, and the solution compiles as quickly as before.
+    pub(crate) fn options_on_optimized_kit(
+        self,
+        package: &str,
+        target: &Path,
+    ) -> Option<Vec<String>> {
+        let is_ready = self == Profile::Unoptimized
+            && !(is_grading() || is_appeal())
+            && is_kit_compiled(package, Profile::Optimized, target)
+            && !is_built_in_background(target);
+        let tests = edition().course.parts.iter().map(|part| part.package.as_str());
+        let edited = SortedSet::from_iter(student_crates().iter().copied().chain(tests));
+        let plain = edited.iter().flat_map(|name| {
+            ["opt-level=0", "codegen-units=256"]
+                .map(|it| format!("--config=profile.optimized.package.{name}.{it}"))
+        });
+        is_ready.then(|| [String::from("--profile=optimized")].into_iter().chain(plain).collect())
     }
 
     pub(crate) fn cargo_options(self) -> &'static [&'static str] {

@@ -2,7 +2,7 @@
 //! and keeps or discards its files. `simulate` adds the simulated runs.
 
 use crate::run::artifacts::{Artifacts, LOG_FILE, OUTCOME_FILE, RECORD_FILE, RunFiles, RunId};
-use crate::run::cargo::Executables;
+use crate::run::executables::Executables;
 use crate::run::process::TestProcess;
 use crate::run::schedule::Job;
 use crate::run::verdict::{ProcessEvidence, TestLimits};

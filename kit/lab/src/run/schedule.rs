@@ -1,5 +1,5 @@
-//! Decides which test runs when: several at a time, the longest first, and every test once before
-//! any test twice. Simulated runs are short, so one process simulates many seeds of a test.
+//! Decides which test runs when: several at a time, and every test once before any test twice.
+//! Simulated runs are short, so after that, one process simulates many seeds of a test.
 
 use crate::run::profile::Profile;
 use crate::run::ranges::Ranges;
@@ -76,14 +76,18 @@ pub(crate) fn chunk_sizes(
 pub(crate) struct JobQueue {
     tests: Vec<RemainingRuns>,
     turn: usize,
+    /// After each of its jobs, a test's next one may be this many times as large.
+    growth: u64,
 }
 
 #[derive(Debug)]
 struct RemainingRuns {
     test: usize,
     runs: VecDeque<Range<u64>>,
-    /// The number of runs that one process performs.
+    /// The most runs that one process performs.
     chunk: u64,
+    /// The most runs of the next job.
+    allowed: u64,
 }
 
 impl JobQueue {
@@ -97,8 +101,14 @@ impl JobQueue {
             test,
             runs: done.gaps_within(whole.clone()).into(),
             chunk: chunk.into(),
+            allowed: 1,
         });
-        JobQueue { tests: left.collect(), turn: 0 }
+        JobQueue { tests: left.collect(), turn: 0, growth: u64::MAX }
+    }
+
+    /// Lets the jobs grow slowly, so that no test waits long for a seed that may end the search.
+    pub(crate) fn until_failure(self) -> JobQueue {
+        JobQueue { growth: 2, ..self }
     }
 
     pub(crate) fn is_empty(&self) -> bool {
@@ -130,15 +140,16 @@ impl Iterator for JobQueue {
         (0..self.tests.len()).find_map(|_| {
             let turn = self.turn;
             self.turn = (turn + 1) % self.tests.len();
-            self.tests[turn].next()
+            self.tests[turn].next(self.growth)
         })
     }
 }
 
 impl RemainingRuns {
-    fn next(&mut self) -> Option<Job> {
+    fn next(&mut self, growth: u64) -> Option<Job> {
         let range = self.runs.front_mut()?;
-        let count = self.chunk.min(range.end - range.start);
+        let count = self.chunk.min(self.allowed).min(range.end - range.start);
+        self.allowed = self.allowed.saturating_mul(growth);
         let first = range.start + 1;
         range.start += count;
         if range.is_empty() {

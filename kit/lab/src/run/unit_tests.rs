@@ -7,7 +7,8 @@ pub(crate) use message::StepMessage;
 
 use crate::own_code::sources;
 use crate::run::artifacts::Artifacts;
-use crate::run::cargo::{Cargo, Executable};
+use crate::run::cargo::Cargo;
+use crate::run::executables::Executable;
 use crate::run::interrupt::Interrupt;
 use crate::run::load::is_machine_busy;
 use course::{Error, KillReason, MAX_SLOWDOWN, ProcessExit, Result, limit_resources};

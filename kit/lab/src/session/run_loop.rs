@@ -100,7 +100,8 @@ impl<'l> RunLoop<'l> {
         let runs = u32::try_from(numbers.end - numbers.start).unwrap_or(u32::MAX);
         let (profile, workers) = (self.built.profile, self.session.jobs(mode));
         let mut chunks = chunk_sizes(&self.session.tests, mode, profile, runs, workers);
-        if mode == Mode::Sim && runs == 1 && self.session.arguments.first {
+        let stops = self.session.arguments.first || results.is_hunt();
+        if mode == Mode::Sim && (stops || runs > 1) {
             // The simplest test that fails is found soonest, and is the easiest to understand.
             chunks.reverse();
         }
@@ -112,6 +113,7 @@ impl<'l> RunLoop<'l> {
             &numbers,
             chunks.into_iter().map(|(test, size)| (test, size, &tests[test].done)),
         );
+        let jobs = if stops { jobs.until_failure() } else { jobs };
         let mut runner = self.session.runner(self.built);
         runner.is_stress = results.retention == Retention::ShortestFailures;
         runner.request.until_failure = results.is_hunt();

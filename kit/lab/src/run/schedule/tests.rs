@@ -46,9 +46,16 @@ fn simulated(points: &[u64], runs: u32, workers: usize) -> Vec<(usize, u32, u32)
 }
 
 #[test]
-fn chunks_are_about_equal_work_and_the_heaviest_first() {
+fn after_one_seed_of_each_test_chunks_are_about_equal_work() {
     let found = simulated(&[POINTS_PER_CHUNK / 10, POINTS_PER_CHUNK / 2], 1000, 2);
-    assert_eq!(found[..3], [(1, 1, 2), (0, 1, 10), (1, 3, 2)]);
+    assert_eq!(found[..5], [(1, 1, 1), (0, 1, 1), (1, 2, 2), (0, 2, 10), (1, 4, 2)]);
+}
+
+#[test]
+fn the_jobs_of_a_search_grow_slowly() {
+    let nothing = Ranges::default();
+    let jobs = JobQueue::remaining(&(0..20), [(0, 5, &nothing)].into_iter()).until_failure();
+    assert_eq!(Vec::from_iter(jobs.map(|job| job.count)), [1, 2, 4, 5, 5, 3]);
 }
 
 #[test]
@@ -77,7 +84,7 @@ fn every_seed_is_in_one_chunk() {
 
 #[test]
 fn where_there_is_little_to_do_every_worker_has_some() {
-    assert_eq!(simulated(&[100_000], 32, 2).len(), 16);
+    assert_eq!(simulated(&[100_000], 33, 2).len(), 17);
     assert_eq!(simulated(&[100_000], 2, 8), [(0, 1, 1), (0, 2, 1)]);
 }
 
