@@ -8,8 +8,10 @@ CARGO ?= cargo
 PROGRAM = $(or $(CARGO_TARGET_DIR),$(CARGO_BUILD_TARGET_DIR),target)/debug/$1
 IS_BUILT = [ -e '$(PROGRAM)' ] && $(CARGO) --version >/dev/null 2>&1
 BUILD = CARGO='$(CARGO)' BUILT='$(if $(DIRECT),$(PROGRAM))' sh kit/lab/build.sh $1
-FIRST_BUILD = CARGO='$(CARGO)' sh kit/lab/needs.sh && $(BUILD) $(FIRST_PAGE)
+FIRST_BUILD = CARGO='$(CARGO)' sh kit/lab/needs.sh && $(BUILD) $(FIRST_PAGE) $(BESIDE)
 FIRST_PAGE = docs/start-here.md
+# One Cargo also compiles the crates that the command needs next, so that no core is idle.
+BESIDE = $(if $(filter test% sim% hunt% finish%,$@),hunt,$(if $(filter watch% next,$@),labrpc))
 ENSURE_BUILT = if $(IS_BUILT); then $(BUILD); else $(FIRST_BUILD); fi
 
 # The runner knows whether Cargo would build it again (kit/lab/src/run/fresh.rs). Only Cargo can

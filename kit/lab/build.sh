@@ -2,9 +2,9 @@
 # Builds a program for make, and shows how far a long build is, as kit/course/src/build_progress.rs
 # does for all later builds. The exit code is Cargo's.
 #
-# Usage: build.sh PACKAGE [PAGE]
-# PAGE is given for a first build, as something to read meanwhile. If BUILT names the runner, that
-# remembers the build, so that make can start it without Cargo.
+# Usage: build.sh PACKAGE [PAGE [OTHER]]
+# A first build has a PAGE to read meanwhile, and may include the package OTHER. If BUILT names the
+# runner, that remembers the build, so that make can start it without Cargo.
 #
 # Cargo writes into two files, and a background job reads them. So a fault of that job cannot fail
 # the build. This script uses only what POSIX requires.
@@ -13,6 +13,7 @@
 cargo=${CARGO:-cargo}
 package=$1
 page=$2
+selection="--package $package${3:+ --package $3}"
 
 folder=${TMPDIR:-/tmp}/raftlab-build-$$
 messages=$folder/messages
@@ -42,7 +43,7 @@ introduce() {
 }
 
 count_packages() {
-	$cargo tree --frozen --edges=no-dev --prefix=none --package "$package" |
+	$cargo tree --frozen --edges=no-dev --prefix=none $selection |
 		cut -d ' ' -f 1,2 | sort -u | grep -c .
 }
 
@@ -95,7 +96,7 @@ end_progress() {
 }
 
 if ! mkdir -m 700 "$folder" 2>/dev/null || ! (echo >"$said" >"$folder/began") 2>/dev/null; then
-	exec $cargo build --quiet --package "$package"
+	exec $cargo build --quiet $selection
 fi
 show_progress </dev/null >&2 2>/dev/null &
 display=$!
@@ -103,7 +104,7 @@ trap 'rm -rf "$folder"' EXIT
 trap 'end_progress; exit 130' HUP INT TERM
 
 # Cargo stays in the foreground, because a job in the background ignores Ctrl-C.
-$cargo build --package "$package" --message-format=json-render-diagnostics >"$messages" 2>"$said"
+$cargo build $selection --message-format=json-render-diagnostics >"$messages" 2>"$said"
 code=$?
 end_progress
 if [ $code -eq 0 ] && [ -n "$BUILT" ]; then
