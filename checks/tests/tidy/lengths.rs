@@ -89,5 +89,5 @@ fn what_is_longer_than_its_limit_is_found() {
     assert_eq!(found("raft/src/steps/a.rs", "fn a();\n".repeat(801)).len(), 1);
     assert_tidy(found("tests/a-tests/tests/part_2b.rs", "fn a();\n".repeat(800)));
     assert_eq!(found("tests/a-tests/src/lib.rs", "fn a();\n".repeat(401)).len(), 1);
-    assert_eq!(found("kit/lab/src/steps.rs", "fn a();\n".repeat(401)).len(), 1);
+    assert_eq!(found("kit/lab/src/learner/steps.rs", "fn a();\n".repeat(401)).len(), 1);
 }

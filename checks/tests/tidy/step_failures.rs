@@ -32,5 +32,5 @@ fn a_bare_comparison_is_found_only_in_the_code_of_a_step_test() {
     assert_eq!(found("rsm/src/steps/a.rs", "assert_ne!(a, b, \"why\");").len(), 1);
     assert_tidy(found("rsm/src/steps.rs", "case.expect(\"a\", a, b); // not assert_eq!"));
     assert_tidy(found("rsm/src/lib.rs", "assert_eq!(a, b);"));
-    assert_tidy(found("kit/lab/src/steps/tests.rs", "assert_eq!(a, b);"));
+    assert_tidy(found("kit/lab/src/learner/steps/tests.rs", "assert_eq!(a, b);"));
 }

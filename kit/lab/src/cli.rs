@@ -5,18 +5,20 @@ mod files;
 mod help;
 mod inherited;
 mod mits_targets;
+pub(crate) mod other_names;
 mod place;
+pub(crate) mod requests;
 mod stress;
 pub(crate) mod without_make;
 
 pub(crate) use help::{overview, page};
 
-use crate::arguments::{
+use crate::cli::requests::{
     ExplainArguments, JobArguments, LogArguments, Place, ShownRun, StressArguments, TestArguments,
     WatchSettings,
 };
 use crate::run::artifacts::through_latest;
-use crate::scenario_files::InvalidFile;
+use crate::run::scenario_files::InvalidFile;
 use course::settings;
 use course::{Call, Course, Environment, Error, MAKE, Result, edition};
 use std::ffi::OsString;

@@ -1,6 +1,6 @@
 //! A small course and made-up runs, for the unit tests.
 
-use crate::select::SelectedTest;
+use crate::run::select::SelectedTest;
 use course::{Course, Figures, Run, RunVerdict, Work};
 use serde_json::json;
 use std::time::Duration;

@@ -1,7 +1,7 @@
 //! The arguments of the commands that run tests: `lab test`, `lab replay` and `lab shrink`.
 
 use super::{selection, with_latest_followed};
-use crate::arguments::{SEEDS, TestArguments};
+use crate::cli::requests::{SEEDS, TestArguments};
 use course::{
     Call, Error, MAKE, MEMORY_MIB, Mode, Result, Role, Seeds, Source, TIME_LIMIT_SECONDS,
     TestRequest, settings,

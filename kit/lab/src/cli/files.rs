@@ -2,7 +2,7 @@
 
 use super::Command;
 use super::arguments::request;
-use crate::arguments::{ExplainArguments, LogArguments, ShownRun};
+use crate::cli::requests::{ExplainArguments, LogArguments, ShownRun};
 use course::{Call, Error, Result, Source, settings};
 use std::path::PathBuf;
 

@@ -2,8 +2,9 @@
 
 use super::place::step_of_unit_test;
 use super::with_latest_followed;
-use crate::scenario_files::InvalidFile;
-use crate::{log_topics, other_names};
+use crate::cli::other_names;
+use crate::run::log_topics;
+use crate::run::scenario_files::InvalidFile;
 use course::settings::{CLIENT, FILE, FILES, FOLLOW, KEY, LOG, RECORD, TEST};
 use course::{Call, Course, root};
 use std::ffi::OsString;

@@ -1,7 +1,7 @@
 //! The arguments of `lab hint` and `lab solution`, which concern a place in the course.
 
 use super::{Command, selection};
-use crate::arguments::Place;
+use crate::cli::requests::Place;
 use course::{Call, Error, Result, settings};
 
 fn place(call: &Call) -> Place {

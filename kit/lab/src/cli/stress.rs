@@ -2,7 +2,7 @@
 
 use super::Command;
 use super::arguments::{common, refuse_real_threads};
-use crate::arguments::StressArguments;
+use crate::cli::requests::StressArguments;
 use course::{Call, Error, MAKE, Mode, Result, RunShare, Simulation, settings};
 use std::num::NonZeroU32;
 use std::path::PathBuf;

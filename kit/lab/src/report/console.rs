@@ -1,16 +1,16 @@
 //! Prints plain lines on standard output. On a terminal, a live display below them shows the
 //! running tests.
 
-use crate::arguments::Outlook;
+use crate::cli::requests::Outlook;
 use crate::report::color::Colors;
 use crate::report::notes::PrintedNotes;
+use crate::report::status::Status;
 use crate::report::{one_run, outlook};
 use crate::run::event::RunEvent;
 use crate::run::reproduce::command_to_show;
 use crate::run::results::{Results, TestResults};
 use crate::run::schedule::Job;
-use crate::select::SelectedTest;
-use crate::status::Status;
+use crate::run::select::SelectedTest;
 use course::{Run, RunVerdict, SortedMap};
 use labos::terminal::{ChangedMode, hide_control_characters};
 use std::cell::RefCell;

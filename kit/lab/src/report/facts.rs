@@ -1,9 +1,9 @@
 //! Says which facts are missing, and prints the functions that provide them.
 
-use crate::language::say;
+use crate::report::language::say;
 use crate::report::terminal;
+use crate::report::text::{printable, wrapped};
 use crate::run::results::Results;
-use crate::text::{printable, wrapped};
 use course::{CauseId, MissingFact, Run, SortedSet};
 
 /// The functions for each of the paper's RPCs, each after words that a learner's name for that RPC

@@ -1,9 +1,9 @@
 //! The diagnosis of a failed step test, alone or as a part of the diagnosis of a run.
 
 use super::diagnosis::{Diagnosis, Label, Reason, Section};
-use crate::language::say;
+use crate::report::language::say;
+use crate::report::text::printable_up_to;
 use crate::run::unit_tests::{FailedStep, REAL_TIME, StepMessage, Stop, UnitFailure};
-use crate::text::printable_up_to;
 use course::{MAKE, edition};
 
 /// Beside the evidence of a run, each sentence of a step test gets at most this many characters.

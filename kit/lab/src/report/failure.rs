@@ -2,17 +2,17 @@
 //! every fact. The whole report begins with the details, because a terminal shows only the end of a
 //! long output.
 
-use crate::findings::KeptRun;
-use crate::language::say;
 use crate::report::color::Colors;
 use crate::report::diagnosis::{Diagnosis, Label, Section, command_line, draw_sections};
+use crate::report::findings::KeptRun;
+use crate::report::language::say;
 use crate::report::screen::Screen;
 use crate::report::{failed_step, steps};
 use crate::run::artifacts::{Artifacts, add_to_report};
 use crate::run::profile::is_appeal;
 use crate::run::reproduce::{command_to_reproduce, is_replayed};
+use crate::run::select::SelectedTest;
 use crate::run::unit_tests::FailedStep;
-use crate::select::SelectedTest;
 use course::{MAKE, RaceSearch, Run, edition};
 use explain::Kind;
 use explanation::Explanation;

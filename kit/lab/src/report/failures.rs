@@ -1,16 +1,16 @@
 //! Groups the failures of an invocation by their cause. If several tests fail for the same reason,
 //! one diagnosis names them all.
 
-use crate::language::say;
 use crate::report::color::Colors;
 use crate::report::diagnosis::command_line;
 use crate::report::failure::Failure;
+use crate::report::language::say;
 use crate::report::one_run::observation;
 use crate::report::screen::Screen;
+use crate::report::text::counted;
 use crate::run::reproduce::command_to_reproduce;
 use crate::run::results::{TestResults, group_by_cause};
-use crate::select::SelectedTest;
-use crate::text::counted;
+use crate::run::select::SelectedTest;
 use course::{Run, sorted};
 
 /// Besides the first kind of failure, this many kinds get a diagnosis. The others get one line.

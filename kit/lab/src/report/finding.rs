@@ -1,7 +1,7 @@
 //! Puts a finding into the words of a diagnosis.
 
 use super::diagnosis::{Row, Section};
-use crate::findings::seen;
+use crate::report::findings::seen;
 use explain::{Detail, Finding, Kind, Language};
 use viewer::diagnosis::Moment;
 

@@ -1,11 +1,11 @@
 //! Writes the results as a JSON document for other programs.
 
-use crate::grading::WarningJson;
-use crate::look::{Finding, UnclearRun};
+use crate::commands::second_look::TakenLook;
+use crate::learner::grading::WarningJson;
+use crate::learner::look::{Finding, UnclearRun};
 use crate::report::facts::missing_facts;
 use crate::report::reached::PartCoverage;
 use crate::run::results::{Results, Score, TestResults, group_by_cause};
-use crate::second_look::TakenLook;
 use course::{Exit, ReferenceCoverage, Run, RunVerdict, sorted, version};
 use serde::Serialize;
 use std::cmp::{Ordering, Reverse};

@@ -4,8 +4,8 @@
 use crate::report::color::Colors;
 use crate::report::diagnosis::{Section, draw_sections};
 use crate::report::terminal;
-use crate::select::SelectedTest;
-use crate::text::{labelled, printable, printable_up_to, short};
+use crate::report::text::{labelled, printable, printable_up_to, short};
+use crate::run::select::SelectedTest;
 use course::{CauseId, PassedLine, Run, RunVerdict, Statement};
 use labos::files::with_slashes;
 use std::fmt::Write;

@@ -1,6 +1,6 @@
 //! One bar for all stages of a finish.
 
-use crate::arguments::Outlook;
+use crate::cli::requests::Outlook;
 use std::time::Duration;
 
 /// Returns the position and the length of the bar, and its text. The stage has run for `elapsed`,

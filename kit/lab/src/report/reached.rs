@@ -2,8 +2,8 @@
 //! occurred, and which situations never did, although the reference would have reached them many
 //! times.
 
+use crate::report::text::wrapped;
 use crate::run::results::{Results, TestResults};
-use crate::text::wrapped;
 use course::{Part, Reached, ReferenceCoverage, Run, RunVerdict, Situation};
 use serde::Serialize;
 use std::collections::BTreeMap;

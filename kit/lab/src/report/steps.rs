@@ -1,9 +1,9 @@
 //! Describes the steps of a scenario: in the report of a failure, and if they have no effect.
 
 use crate::report::diagnosis::Section;
+use crate::report::text::short;
 use crate::run::results::{Results, TestResults};
-use crate::scenario_files;
-use crate::text::short;
+use crate::run::scenario_files;
 use course::{Playback, Run, RunVerdict, SortedSet};
 use scenario::{Scenario, Step, with_servers};
 use std::fmt::Write;

@@ -3,9 +3,9 @@
 use crate::report::color::Colors;
 use crate::report::one_run::observation;
 use crate::report::table::with_thousands_separators;
+use crate::report::text::{counted, printable};
 use crate::run::results::Results;
-use crate::select::SelectedTest;
-use crate::text::{counted, printable};
+use crate::run::select::SelectedTest;
 use course::{Exit, Mode, Run, RunShare, RunVerdict};
 use std::time::Duration;
 

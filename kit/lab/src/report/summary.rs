@@ -2,9 +2,9 @@
 //! lines.
 
 use crate::report::color::Colors;
+use crate::report::text::{counted, printable};
 use crate::run::results::{Results, Score, TestResults};
-use crate::select::SelectedTest;
-use crate::text::{counted, printable};
+use crate::run::select::SelectedTest;
 use course::{Course, MAKE, NoteId, Part, RunVerdict, SortedMap, format_points};
 use std::fmt::Write;
 use std::time::Duration;

@@ -2,8 +2,8 @@
 
 use crate::report::color::Colors;
 use crate::report::one_run::excused_lines;
+use crate::report::text::printable;
 use crate::run::results::{FailureGroup, TestResults};
-use crate::text::printable;
 use course::{Mode, RunVerdict, sorted};
 use std::fmt::Write;
 

@@ -2,8 +2,8 @@
 
 use super::diagnosis::{Diagnosis, Label};
 use super::failure::add_wrong_step;
-use crate::findings::seen;
-use crate::language::{language_of_user, say};
+use crate::report::findings::seen;
+use crate::report::language::{language_of_user, say};
 use course::{LabKind, Part};
 use std::path::Path;
 

@@ -1,9 +1,9 @@
 //! Says why a build failed. Only an error that the compiler reports in the student's code, or in
 //! code that uses it, counts against the student.
 
+use crate::report::text::short;
 use crate::run::contract::unmet_lines;
 use crate::run::imports;
-use crate::text::short;
 use course::{Error, Exit, cargo_messages, student_crates};
 use serde_json::Value;
 use std::path::Path;

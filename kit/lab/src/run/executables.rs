@@ -1,7 +1,7 @@
 //! The programs that a build has made, under names that belong to one invocation.
 
 use crate::run::artifacts::{Artifacts, cannot_write};
-use crate::select::SelectedTest;
+use crate::run::select::SelectedTest;
 use course::SortedMap;
 use labos::files::{has_other_names, link_program};
 use std::hash::{DefaultHasher, Hash, Hasher};

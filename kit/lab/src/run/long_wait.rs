@@ -1,9 +1,9 @@
 //! Says why a build takes long, and how far it is.
 
-use crate::language::say;
+use crate::report::language::say;
+use crate::report::status::Status;
 use crate::run::marks::{is_built_in_background, messages_of_background_build};
 use crate::run::profile::Profile;
-use crate::status::Status;
 use course::{CrateCount, report_during};
 use std::path::PathBuf;
 

@@ -1,8 +1,8 @@
 //! Identifies the code and the scenario that a kept run is of, so that an older run is never shown
 //! as a current one.
 
-use crate::own_code::code_of;
-use crate::select::SelectedTest;
+use crate::learner::own_code::code_of;
+use crate::run::select::SelectedTest;
 use course::{Course, MAKE, SortedMap, Test};
 use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};

@@ -2,8 +2,8 @@
 
 use crate::run::artifacts::{OUTCOME_FILE, RECORD_FILE};
 use crate::run::runner::Runner;
+use crate::run::select::SelectedTest;
 use crate::run::verdict::TestLimits;
-use crate::select::SelectedTest;
 use course::{RecordFile, Run, Seeds, TestRequest, Views};
 use labos::files::{canonical, move_file};
 use std::io;

@@ -3,9 +3,9 @@
 //! shrinking to the optimized build, and the second look uses that build if it exists. A seed gives
 //! the same run in every build.
 
-use crate::arguments::TestArguments;
+use crate::cli::requests::TestArguments;
 use crate::run::marks::{is_built_in_background, is_kit_compiled};
-use crate::select::SelectedTest;
+use crate::run::select::SelectedTest;
 use course::{Mode, OPTIMIZED_BUILD, SortedSet, edition, student_crates};
 use std::path::Path;
 

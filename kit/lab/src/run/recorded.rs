@@ -2,9 +2,9 @@
 
 use crate::run::artifacts::{LOG_FILE, OUTCOME_FILE, RECORD_FILE, RunFiles};
 use crate::run::runner::Runner;
+use crate::run::select::SelectedTest;
 use crate::run::simulate::LoggedRun;
 use crate::run::verdict::TestLimits;
-use crate::select::SelectedTest;
 use course::{
     LogFilter, Mode, Note, NoteId, RecordFile, RecordHeader, Run, RunRecord, RunVerdict, Seeds,
     TestRequest, Views,

@@ -1,8 +1,8 @@
 //! The commands that reproduce a run, and that shrink it.
 
+use crate::report::text::typed;
 use crate::run::artifacts::{CHOICES_FILE, REPORT_FILE};
-use crate::select::SelectedTest;
-use crate::text::typed;
+use crate::run::select::SelectedTest;
 use course::{Call, MAKE, Run, RunVerdict, TestRequest, edition};
 use std::env;
 

@@ -8,7 +8,7 @@ mod statistics;
 
 pub(crate) use per_test::{FailureGroup, ShrunkScenario, TestResults};
 
-use crate::select::SelectedTest;
+use crate::run::select::SelectedTest;
 use course::{Error, Exit, Mode, Part, RELEASE, Result, Run, RunShare, RunVerdict};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

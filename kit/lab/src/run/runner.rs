@@ -5,8 +5,8 @@ use crate::run::artifacts::{Artifacts, LOG_FILE, OUTCOME_FILE, RECORD_FILE, RunF
 use crate::run::executables::Executables;
 use crate::run::process::TestProcess;
 use crate::run::schedule::Job;
+use crate::run::select::SelectedTest;
 use crate::run::verdict::{ProcessEvidence, TestLimits};
-use crate::select::SelectedTest;
 use course::{
     MAKE, Note, NoteId, PartKey, Run, RunRecord, RunVerdict, SeedLog, Seeds, SortedMap, Supervisor,
     TestRequest,

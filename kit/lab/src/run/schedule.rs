@@ -3,7 +3,7 @@
 
 use crate::run::profile::Profile;
 use crate::run::ranges::Ranges;
-use crate::select::SelectedTest;
+use crate::run::select::SelectedTest;
 use course::{Mode, sorted};
 use std::cmp::Reverse;
 use std::collections::VecDeque;

@@ -5,7 +5,7 @@ mod message;
 
 pub(crate) use message::StepMessage;
 
-use crate::own_code::sources;
+use crate::learner::own_code::sources;
 use crate::run::artifacts::Artifacts;
 use crate::run::cargo::Cargo;
 use crate::run::executables::Executable;

@@ -1,10 +1,10 @@
 //! Draws a diagnosis in the compiler's form, with as much of it as fits on the screen.
 
 use super::{Diagnosis, Label, Quote, Reason, Row, Section, source};
-use crate::language::say;
 use crate::report::color::Colors;
+use crate::report::language::say;
 use crate::report::screen::Screen;
-use crate::text::{padded, printable_up_to, wrapped};
+use crate::report::text::{padded, printable_up_to, wrapped};
 use annotate_snippets::{
     Annotation, AnnotationKind, Element, Group, Level, Origin, Renderer, Snippet,
 };

@@ -2,7 +2,7 @@
 
 use super::draw::printable;
 use super::{Diagnosis, Label, Quote, Reason, Section};
-use crate::language::language_of_user;
+use crate::report::language::language_of_user;
 use course::sorted;
 use explain::Language;
 use std::path::Path;

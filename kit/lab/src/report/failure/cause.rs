@@ -3,13 +3,13 @@
 
 use super::explanation::Explanation;
 use super::{own_protocol, path, race, threads};
-use crate::findings::seen;
-use crate::language::{language_of_user, say};
 use crate::report::diagnosis::{Diagnosis, Label, Reason, Section};
 use crate::report::failed_step;
 use crate::report::finding::{self, is_change, is_look_at};
+use crate::report::findings::seen;
+use crate::report::language::{language_of_user, say};
+use crate::report::text::{is_backtrace_line, printable_up_to};
 use crate::run::unit_tests::FailedStep;
-use crate::text::{is_backtrace_line, printable_up_to};
 use course::{CauseGroup, CauseId, CauseKind, NoteId, RaceSearch, Run, Statement};
 use explain::{Finding, Kind};
 use viewer::diagnosis::Moment;

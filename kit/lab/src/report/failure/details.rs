@@ -2,15 +2,14 @@
 
 use super::explanation::Explanation;
 use super::{Failure, cause, is_latest, own_protocol, path, race, threads};
-use crate::findings::is_long;
-use crate::language::{language_of_user, say};
-use crate::picture;
 use crate::report::diagnosis::{Diagnosis, Section};
-use crate::report::{finding, steps};
+use crate::report::findings::is_long;
+use crate::report::language::{language_of_user, say};
+use crate::report::text::{after, counted, short, typed};
+use crate::report::{finding, picture, steps};
 use crate::run::profile::is_appeal;
 use crate::run::reproduce::{command_to_reproduce, command_to_shrink, command_to_simulate};
 use crate::run::unit_tests::FailedStep;
-use crate::text::{after, counted, short, typed};
 use course::{LabKind, MAKE, Part, RunRecord, Statement, seed_with_version};
 use explain::Kind;
 use trace::file;

@@ -2,9 +2,9 @@
 //! Ctrl-C does not wait for it.
 
 use super::scene::{self, Scene};
-use crate::findings::{KeptRun, is_long};
+use crate::report::findings::{KeptRun, is_long};
+use crate::report::text::with_short_numbers;
 use crate::run::interrupt::was_interrupted;
-use crate::text::with_short_numbers;
 use course::Run;
 use explain::{Finding, Kind};
 use std::sync::mpsc::{RecvTimeoutError, channel};

@@ -1,7 +1,7 @@
 //! Chooses the moments of a failed run whose [paths](trace::paths) a diagnosis may show: those of
 //! the events that it lists first.
 
-use crate::findings::KeptRun;
+use crate::report::findings::KeptRun;
 use course::{CauseId, CauseKind, sorted};
 use explain::{Finding, Kind};
 use trace::file::Trace;

@@ -1,8 +1,8 @@
 //! Points out the way for a design that differs from the paper on purpose. The invariants on
 //! messages assume the paper's protocol, so a safe design may violate them.
 
-use crate::language::say;
 use crate::report::diagnosis::{Diagnosis, Label};
+use crate::report::language::say;
 use course::{Cause, CauseGroup, CauseId};
 use explain::Language;
 

@@ -2,9 +2,9 @@
 //! run, but nothing shows that any of them is wrong.
 
 use super::explanation::Explanation;
-use crate::language::say;
 use crate::report::diagnosis::{Diagnosis, Reason, Section, SourceLine};
-use crate::text::printable_up_to;
+use crate::report::language::say;
+use crate::report::text::printable_up_to;
 use course::{CauseId, sorted, student_crates};
 use std::cmp::Reverse;
 use trace::paths::{Did, PathStep};

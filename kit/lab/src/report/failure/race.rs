@@ -1,7 +1,7 @@
 //! Describes a race: where a thread was paused, and what happened meanwhile.
 
-use crate::language::say;
 use crate::report::diagnosis::{Diagnosis, Label, Reason, Row, Section, SourceLine};
+use crate::report::language::say;
 use course::{ActionKind, Race, RaceSearch, Run, ThreadAction, VariableChange};
 use viewer::diagnosis::{Moment, Pause, PauseAction};
 

@@ -1,10 +1,10 @@
 //! Describes the situation in which a test failed, based on the events of the run: which servers
 //! were up, the state of each, and the last events.
 
-use crate::findings::KeptRun;
-use crate::language::say;
 use crate::report::diagnosis::{Row, Section};
-use crate::text::{counted, with_short_numbers};
+use crate::report::findings::KeptRun;
+use crate::report::language::say;
+use crate::report::text::{counted, with_short_numbers};
 use course::{CauseId, CauseKind};
 use explain::{Finding, Kind};
 use std::time::Duration;

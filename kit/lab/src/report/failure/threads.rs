@@ -1,8 +1,8 @@
 //! What the waiting threads say about a failure. A thread that merely waits is usually a victim, so
 //! a diagnosis quotes only those that keep others waiting.
 
-use crate::language::say;
 use crate::report::diagnosis::{Diagnosis, Reason, Section, SourceLine};
+use crate::report::language::say;
 use course::{CauseId, CauseKind, NoteId, Run, ThreadRow};
 
 const MAX_STUCK_THREADS: usize = 3;

@@ -4,7 +4,7 @@
 use super::statistics::Statistics;
 use crate::run::ranges::Ranges;
 use crate::run::reproduce::{command_to_reproduce, command_to_show};
-use crate::select::SelectedTest;
+use crate::run::select::SelectedTest;
 use course::{Mode, Run, RunVerdict};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

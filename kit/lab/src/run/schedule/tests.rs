@@ -5,8 +5,8 @@ use super::{
 };
 use crate::run::profile::Profile;
 use crate::run::ranges::Ranges;
+use crate::run::select::SelectedTest;
 use crate::sample;
-use crate::select::SelectedTest;
 use course::Mode;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Barrier, Mutex, mpsc};

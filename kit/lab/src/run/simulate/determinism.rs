@@ -4,7 +4,7 @@
 use super::{describe_difference, same_behavior};
 use crate::run::artifacts::RunId;
 use crate::run::runner::Runner;
-use crate::select::SelectedTest;
+use crate::run::select::SelectedTest;
 use course::{Run, RunVerdict, Seeds, SortedMap, TestRequest};
 use std::collections::VecDeque;
 use std::fs::File;

@@ -4,7 +4,7 @@
 use super::{describe_difference, same_behavior};
 use crate::run::artifacts::{CHOICES_FILE, LOG_FILE, MAX_KEPT_RUNS, RunFiles, RunId};
 use crate::run::runner::Runner;
-use crate::select::SelectedTest;
+use crate::run::select::SelectedTest;
 use course::{
     CauseId, CauseKind, ChoicesFile, LogFilter, Note, NoteId, Run, RunVerdict, Seeds, TestRequest,
     Views,

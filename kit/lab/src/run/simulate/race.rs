@@ -4,7 +4,7 @@ use super::similar::THOROUGH_FACTOR;
 use crate::run::artifacts::CHOICES_FILE;
 use crate::run::profile::Profile;
 use crate::run::runner::Runner;
-use crate::select::SelectedTest;
+use crate::run::select::SelectedTest;
 use course::{ChoicesFile, Mode, NoteId, RaceSearch, Run, RunVerdict, Seeds, TestRequest, Views};
 use labos::files::canonical;
 use std::fs;

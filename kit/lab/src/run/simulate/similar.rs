@@ -2,7 +2,7 @@
 
 use crate::run::profile::Profile;
 use crate::run::runner::Runner;
-use crate::select::SelectedTest;
+use crate::run::select::SelectedTest;
 use course::{CauseKind, Mode, Run, RunVerdict, SeedSearch, TestRequest};
 use std::time::{Duration, Instant};
 
