@@ -1,14 +1,17 @@
-//! `checks bench`: runs the benchmarks in `checks/benches`, then measures a real cluster.
+//! `checks bench`: runs the benchmarks in `checks/benches`, then measures a real cluster, and the
+//! commands in a workspace.
+
+mod commands;
 
 use crate::check::programs::{cargo, run};
 use crate::cli::Arguments;
 use checks::tree::root;
-use course::{Result, about};
+use course::{Course, Result, about};
 use staff::work_tree::target_directory;
 use std::path;
 use std::process::Command;
 
-pub fn bench(arguments: &Arguments) -> Result<String> {
+pub fn bench(course: &Course, arguments: &Arguments) -> Result<String> {
     let mut bench = cargo(&["bench", "--package=checks", "--features=simulators"]);
     for (name, folder) in [("COURSE", &arguments.go_kit), ("HISTORIES", &arguments.histories)] {
         if let Some(folder) = folder {
@@ -19,5 +22,6 @@ pub fn bench(arguments: &Arguments) -> Result<String> {
     run(&mut cargo(&["build", "--release", "--quiet", "--package=raftlab"]))?;
     let mut cluster = Command::new(target_directory().join("release/raftlab-cluster"));
     run(cluster.args(["--data=target/cluster-bench", "--bench"]).current_dir(root()))?;
+    commands::measure(course)?;
     Ok(String::from("docs/performance.md explains these figures."))
 }

@@ -2,6 +2,7 @@
 //! not document where it puts libraries, or how it locks them.
 
 use crate::run::profile::Profile;
+use course::{last_change_of_kit, root};
 use labos::lock::{self, Access};
 use std::env;
 use std::fs::{self, File};
@@ -30,6 +31,15 @@ pub(crate) fn is_kit_compiled(package: &str, profile: Profile, target: &Path) ->
     let time = |file: PathBuf| file.metadata().and_then(|it| it.modified()).ok();
     let marked = time(mark_of_build(package, profile, target));
     marked.is_some() && marked >= env::current_exe().ok().and_then(time)
+}
+
+/// Whether a build can use the optimized kit at once. After an edit of the kit, it would wait for
+/// the optimizer.
+pub(crate) fn is_optimized_kit_ready(package: &str, target: &Path) -> bool {
+    let marked = mark_of_build(package, Profile::Optimized, target).metadata();
+    is_kit_compiled(package, Profile::Optimized, target)
+        && !is_built_in_background(target)
+        && marked.and_then(|it| it.modified()).is_ok_and(|time| time > last_change_of_kit(root()))
 }
 
 pub(crate) fn mark_as_built(package: &str, profile: Profile, target: &Path) {

@@ -4,7 +4,7 @@
 //! the same run in every build.
 
 use crate::cli::requests::TestArguments;
-use crate::run::marks::{is_built_in_background, is_kit_compiled};
+use crate::run::marks::is_optimized_kit_ready;
 use crate::run::select::SelectedTest;
 use course::{Mode, OPTIMIZED_BUILD, SortedSet, edition, student_crates};
 use std::path::Path;
@@ -72,8 +72,7 @@ impl Profile {
     ) -> Option<Vec<String>> {
         let is_ready = self == Profile::Unoptimized
             && !(is_grading() || is_appeal())
-            && is_kit_compiled(package, Profile::Optimized, target)
-            && !is_built_in_background(target);
+            && is_optimized_kit_ready(package, target);
         let tests = edition().course.parts.iter().map(|part| part.package.as_str());
         let edited = SortedSet::from_iter(student_crates().iter().copied().chain(tests));
         let plain = edited.iter().flat_map(|name| {

@@ -101,14 +101,16 @@ impl JobQueue {
             test,
             runs: done.gaps_within(whole.clone()).into(),
             chunk: chunk.into(),
-            allowed: 1,
+            allowed: u64::MAX,
         });
         JobQueue { tests: left.collect(), turn: 0, growth: u64::MAX }
     }
 
-    /// Lets the jobs grow slowly, so that no test waits long for a seed that may end the search.
-    pub(crate) fn until_failure(self) -> JobQueue {
-        JobQueue { growth: 2, ..self }
+    /// Begins with one seed of each test. The jobs of a search then grow slowly, so that no test
+    /// waits long for a seed that may end it.
+    pub(crate) fn one_seed_first(mut self, is_search: bool) -> JobQueue {
+        self.tests.iter_mut().for_each(|left| left.allowed = 1);
+        JobQueue { growth: if is_search { 2 } else { u64::MAX }, ..self }
     }
 
     pub(crate) fn is_empty(&self) -> bool {

@@ -210,6 +210,38 @@ fn a_file_from_a_backup_is_compiled() {
 }
 
 #[test]
+fn cargo_builds_only_after_a_change_of_anything_that_the_compiler_has_read() {
+    let bench = Bench::new("nothing-to-build");
+    let tree = tree(&bench, "tree", "");
+    fs::create_dir_all(bench.file("shared/debug")).unwrap();
+    let outside = bench.file("outside the tree.bin");
+    write(&outside, "one");
+    let word = format!("concat!(include_str!({outside:?}), env!(\"END\"))");
+    write(
+        &tree.join("raft/src/lib.rs"),
+        &format!("pub const WORD: &str = {word};\nfn idle() {{}}"),
+    );
+    // Cargo repeats the warning about `idle` whenever it is started.
+    let starts_cargo = |settings: &[(&str, &str)], word: &str| {
+        lab(&bench, &tree, settings).says(word).stderr.contains("never used")
+    };
+    let end = [("END", "!")];
+    assert!(starts_cargo(&end, "<one!>"));
+    // The first build has written Cargo.lock.
+    starts_cargo(&end, "<one!>");
+    assert!(!starts_cargo(&end, "<one!>"));
+    let before = outside.metadata().unwrap().modified().unwrap();
+    write(&outside, "two");
+    assert!(starts_cargo(&end, "<two!>"));
+    assert!(starts_cargo(&[("END", "?")], "<two?>"));
+    assert!(starts_cargo(&[("END", "?"), ("RUSTFLAGS", "--cfg=other")], "<two?>"));
+    File::open(&outside).unwrap().set_modified(before).unwrap();
+    assert!(starts_cargo(&[("END", "?"), ("RUSTFLAGS", "--cfg=other")], "<two?>"));
+    fs::remove_file(bench.file("shared/optimized/linear")).unwrap();
+    assert!(starts_cargo(&[("END", "?"), ("RUSTFLAGS", "--cfg=other")], "<two?>"));
+}
+
+#[test]
 fn only_an_error_in_the_students_code_is_blamed_on_it() {
     let bench = Bench::new("blamed-build");
     let tree = tree(&bench, "tree", "word");

@@ -46,16 +46,20 @@ fn simulated(points: &[u64], runs: u32, workers: usize) -> Vec<(usize, u32, u32)
 }
 
 #[test]
-fn after_one_seed_of_each_test_chunks_are_about_equal_work() {
+fn chunks_are_about_equal_work_and_the_heaviest_first() {
     let found = simulated(&[POINTS_PER_CHUNK / 10, POINTS_PER_CHUNK / 2], 1000, 2);
-    assert_eq!(found[..5], [(1, 1, 1), (0, 1, 1), (1, 2, 2), (0, 2, 10), (1, 4, 2)]);
+    assert_eq!(found[..3], [(1, 1, 2), (0, 1, 10), (1, 3, 2)]);
 }
 
 #[test]
-fn the_jobs_of_a_search_grow_slowly() {
+fn after_one_seed_of_each_test_the_jobs_of_a_search_grow_slowly() {
     let nothing = Ranges::default();
-    let jobs = JobQueue::remaining(&(0..20), [(0, 5, &nothing)].into_iter()).until_failure();
-    assert_eq!(Vec::from_iter(jobs.map(|job| job.count)), [1, 2, 4, 5, 5, 3]);
+    let sizes = |is_search| {
+        let jobs = JobQueue::remaining(&(0..12), [(0, 5, &nothing), (1, 8, &nothing)].into_iter());
+        Vec::from_iter(jobs.one_seed_first(is_search).map(|job| job.count))
+    };
+    assert_eq!(sizes(true), [1, 1, 2, 2, 4, 4, 5, 5]);
+    assert_eq!(sizes(false), [1, 1, 5, 8, 5, 3, 1]);
 }
 
 #[test]
@@ -84,7 +88,7 @@ fn every_seed_is_in_one_chunk() {
 
 #[test]
 fn where_there_is_little_to_do_every_worker_has_some() {
-    assert_eq!(simulated(&[100_000], 33, 2).len(), 17);
+    assert_eq!(simulated(&[100_000], 32, 2).len(), 16);
     assert_eq!(simulated(&[100_000], 2, 8), [(0, 1, 1), (0, 2, 1)]);
 }
 

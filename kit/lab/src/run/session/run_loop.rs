@@ -113,7 +113,8 @@ impl<'l> RunLoop<'l> {
             &numbers,
             chunks.into_iter().map(|(test, size)| (test, size, &tests[test].done)),
         );
-        let jobs = if stops { jobs.until_failure() } else { jobs };
+        let jobs =
+            if stops || self.session.tests.len() > 1 { jobs.one_seed_first(stops) } else { jobs };
         let mut runner = self.session.runner(self.built);
         runner.is_stress = results.retention == Retention::ShortestFailures;
         runner.request.until_failure = results.is_hunt();
