@@ -23,5 +23,5 @@ pub fn bench(course: &Course, arguments: &Arguments) -> Result<String> {
     let mut cluster = Command::new(target_directory().join("release/raftlab-cluster"));
     run(cluster.args(["--data=target/cluster-bench", "--bench"]).current_dir(root()))?;
     commands::measure(course)?;
-    Ok(String::from("docs/performance.md explains these figures."))
+    Ok(String::from("docs/measurements.md explains these figures."))
 }

@@ -1,5 +1,6 @@
-//! The checks of the two promises (docs/api.md): `last-release` for solutions and commands, and
-//! `stored-runs` for what users have stored. They read archives, so they need no Git history.
+//! The checks of the two promises (docs/CONTRIBUTING.md): `last-release` for solutions and
+//! commands, and `stored-runs` for what users have stored. They read archives, so they need no Git
+//! history.
 
 mod last_release;
 mod stored_runs;

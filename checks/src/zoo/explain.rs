@@ -2,8 +2,8 @@
 //! staff/zoo/results/explanations.md. One failed run of each bug is kept ([`corpus`]), so the
 //! explanations can be scored again ([`score`]) without building any bug.
 //!
-//! The command fails if a run contradicts its report on the shards ([`owners`]) or on the state of a
-//! server ([`values`]).
+//! The command fails if a run contradicts its report on the shards ([`owners`]) or on the state of
+//! a server ([`values`]).
 
 mod corpus;
 mod guilt;
@@ -64,8 +64,8 @@ pub fn explain(runner: &ZooRunner, arguments: &Arguments) -> Result<String> {
     ))
 }
 
-/// Returns the score of a bug, or `None` if no test has failed. Also compares what the report states
-/// with the run.
+/// Returns the score of a bug, or `None` if no test has failed. Also compares what the report
+/// states with the run.
 fn examine(
     runner: &ZooRunner,
     specimen: &Specimen,

@@ -1,5 +1,5 @@
 //! `checks zoo several`: measures the wrong step on Rafts that are unlike the reference, and have
-//! harmless habits and several bugs at once. docs/zoo.md has the results.
+//! harmless habits and several bugs at once. docs/measurements.md has the results.
 //!
 //! To score a report, the command must know which of the bugs caused the failure:
 //!

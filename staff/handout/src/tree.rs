@@ -20,20 +20,17 @@ use upgrade::Vendor;
 
 /// The paths that are not handed out. Marked code, the kit's own tests and hidden files are
 /// left out as well.
-const LEFT_OUT: [&str; 19] = [
+const LEFT_OUT: [&str; 16] = [
     "CHANGELOG.md",
     "checks",
     "docs/ARCHITECTURE.md",
     "docs/CONTRIBUTING.md",
     "docs/any-threads.md",
-    "docs/api.md",
     "docs/changing-the-course.md",
-    "docs/checks.md",
     "docs/editions.md",
     "docs/for-staff.md",
     "docs/grading.md",
-    "docs/performance.md",
-    "docs/zoo.md",
+    "docs/measurements.md",
     "editions",
     "kit/README.md",
     "kit/plain/example",

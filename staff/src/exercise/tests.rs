@@ -61,7 +61,7 @@ fn the_files_that_all_exercises_share_name_no_bug() {
     let (mut files, others) = changed_and_others();
     files.extend(others);
     let tree = tree::handed_out(&root(), files, &through).expect("the tree can be made");
-    assert!(!tree.contains_key(Path::new("docs/zoo.md")));
+    assert!(!tree.contains_key(Path::new("docs/measurements.md")));
     assert!(!tree.keys().any(|path| path.starts_with("staff")));
     let names: Vec<&str> = zoo.of(Kind::Bug).map(|bug| bug.name.as_str()).collect();
     // Few words have a hyphen, so only these are compared with all names.

@@ -155,7 +155,7 @@ fn the_pages_of_each_edition_link_to_the_one_legend() {
 #[test]
 fn the_manual_has_the_figures_of_the_generated_pages() {
     let root = checks::tree::root();
-    let manual = std::fs::read_to_string(root.join("docs/zoo.md")).expect("readable");
+    let manual = std::fs::read_to_string(root.join("docs/measurements.md")).expect("readable");
     for entry in std::fs::read_dir(root.join(RESULTS_FOLDER)).expect("the folder exists") {
         let file = entry.expect("readable").path();
         let text = std::fs::read_to_string(&file).expect("readable");
@@ -164,12 +164,16 @@ fn the_manual_has_the_figures_of_the_generated_pages() {
         assert!(!rows.is_empty(), "{} has no summary", file.display());
         for row in rows {
             let is_there = manual.lines().any(|line| line.starts_with(&row));
-            assert!(is_there, "docs/zoo.md lacks `{row}`: copy it from {}", file.display());
+            assert!(
+                is_there,
+                "docs/measurements.md lacks `{row}`: copy it from {}",
+                file.display()
+            );
         }
     }
 }
 
-/// Returns the beginnings of the rows in which docs/zoo.md repeats the summary of a page.
+/// Returns the beginnings of the rows in which docs/measurements.md repeats the summary of a page.
 fn rows_for_manual(name: &str, page: &str) -> Vec<String> {
     let summary = page.split("\n## ").nth(1).expect("the page has sections");
     let Some(lab) = name.strip_prefix("lab-") else {

@@ -159,8 +159,10 @@ fn pages(course: &Course, part: &Part, language: Language) -> Vec<Page> {
 
 fn test_description(page: &Page, part: &Part, test: &Test, language: Language) -> String {
     if part.plays_scenarios() {
-        let does =
-            language.choose("plays a scenario (docs/hunt.md)", "运行一个场景（docs/zh/hunt.md）");
+        let does = language.choose(
+            "plays a scenario (docs/scenario-files.md)",
+            "运行一个场景（docs/zh/scenario-files.md）",
+        );
         let finds = language
             .choose("violated invariants, and stuck servers", "被违反的不变式，以及卡住的服务器");
         return paragraph(language.choose("it does  ", "测试内容 "), does)

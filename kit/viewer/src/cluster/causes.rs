@@ -69,20 +69,20 @@ impl ClusterState {
                 let complaint = self.clients.causes_of_failed_check(event.at).into_iter();
                 complaint.chain(self.causes_of_missing()).collect()
             }
-            // A check on a server's thread is about what that server has just been given.
-            EventKind::Violated { .. } => match self.server_of_thread(event) {
-                Some(server) => vec![self.since[server].log],
-                None => self.causes_of_standstill(),
-            },
+            EventKind::Violated { .. } => self.causes_of_failed_check(event),
             EventKind::Returned { client, .. } => self.clients.causes_of_return(*client),
             EventKind::Sharded { server, did } => self.causes_of_move(server.server, did),
             _ => Vec::new(),
         }
     }
 
-    fn server_of_thread(&self, event: &Event) -> Option<usize> {
-        let (name, _) = event.thread.as_deref()?.split_once('/')?;
-        self.header.server_called(name)
+    /// A check on a server's thread is about what that server has just been given.
+    fn causes_of_failed_check(&self, event: &Event) -> Vec<u64> {
+        let thread = event.thread.as_deref().and_then(|thread| thread.split_once('/'));
+        match thread.and_then(|(name, _)| self.header.server_called(name)) {
+            Some(server) => vec![self.since[server].log],
+            None => self.causes_of_standstill(),
+        }
     }
 
     /// Returns the events of an entry. If no server has applied it, adds what is holding the

@@ -111,9 +111,9 @@ fn links_lead_to_the_pages_of_the_book_and_sources_are_only_named() {
     for (page, text, expected) in [
         ("README.md", "([a (b)\nc](docs/raft.md#d)).", "([a (b)\nc](raft.md#d))."),
         ("docs/zh/raft.md", "[a](../../README.md#b)", "[a](../index.md#b)"),
-        ("docs/api.md", "[a](../kit/README.md)", "[a](kit.md)"),
+        ("docs/simulation.md", "[a](../kit/README.md)", "[a](kit.md)"),
         ("kit/README.md", "[`lab`](lab), [MIT](../LICENSE)", "`lab`, MIT (`LICENSE`)"),
-        ("docs/api.md", unchanged, unchanged),
+        ("docs/simulation.md", unchanged, unchanged),
     ] {
         assert_eq!(with_links_of_book(course::root(), page, text), expected);
     }

@@ -138,7 +138,7 @@ fn omissions(look: &Look) -> Vec<String> {
 }
 
 /// Names the command that finds more, if the look finds little in this part. In 5A, it finds no bug
-/// of the zoo that the graded tests miss (docs/zoo.md).
+/// of the zoo that the graded tests miss (docs/measurements.md).
 fn stronger_search(course: &Course, part: &Part, scenarios: usize) -> Option<String> {
     let target = match course.hunt(part) {
         Some(_) if scenarios > 0 && part.key != PartKey::MEMBERS => return None,
