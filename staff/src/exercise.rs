@@ -9,7 +9,7 @@ use crate::work_tree::target_directory;
 use crate::zoo::firing;
 use crate::zoo::patch::{Kind, Patch, Zoo};
 use crate::zoo::plant::{self, Planter};
-use course::{Course, Error, Result, student_crates};
+use course::{Course, Error, HIDING_FILE, Result, student_crates};
 use handout::files::root;
 use handout::through::{Style, Through};
 use handout::tree::{self, Tree};
@@ -31,11 +31,28 @@ pub fn exercise(course: &Course, arguments: &Arguments) -> Result<String> {
     let directory = &arguments.directory;
     refuse_if_taken(directory).map_err(Error::usage)?;
     let planter = Planter::new(course, &target_directory())?;
-    let tree = exercise_tree(course, &planter, &zoo, bug, tree::files(&root())?)?;
+    let mut tree = exercise_tree(course, &planter, &zoo, bug, tree::files(&root())?)?;
     compiles(&planter, &tree)?;
-    build::build(directory, &tree, false)?;
+    add_task(&mut tree, bug);
+    build::build(directory, &tree, true)?;
     let (place, lab, level) = (directory.display(), &bug.lab, bug.level);
     Ok(format!("{place}: a student's tree with a bug in Lab {lab}, of level {level}"))
+}
+
+/// States the task in the README, and keeps the diagnosis from solving it.
+fn add_task(tree: &mut Tree, bug: &Patch) {
+    let Patch { lab, level, .. } = bug;
+    let task = format!(
+        "# Find the bug\n\n\
+         This workspace contains a solution of Lab {lab} with one bug, of level {level}. Find it, \
+         explain it, and fix it.\n\
+         Begin with `make sim-{lab}`, and follow \
+         [Debugging by seed](docs/debugging-by-seed.md#find-the-bug).\n\n\
+         A diagnosis here shows the violated invariant, but does not look for its cause.\n\
+         If you are stuck, delete the file `{HIDING_FILE}`, and run `make replay`.\n"
+    );
+    tree.insert("README.md".into(), task.into_bytes());
+    tree.insert(HIDING_FILE.into(), b"Delete this file to see the cause of a failure.\n".to_vec());
 }
 
 /// Returns the bug with this number. The error lists the numbers that exist. A bug that no test

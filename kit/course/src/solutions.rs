@@ -6,6 +6,9 @@ use std::collections::BTreeMap;
 /// Lists the parts that were filled in when a tree was made, one per line.
 pub const GIVEN_PARTS_FILE: &str = "tests/given-parts.txt";
 
+/// While an exercise has this file, a diagnosis does not look for the cause.
+pub const HIDING_FILE: &str = "hide-the-cause";
+
 /// The zero makes Git and editors treat the file as binary.
 const HEADER: &[u8] = b"raftlab solutions 3\0";
 const HEADER_OF_VERSION_2: &[u8] = b"raftlab solutions 2\0";

@@ -182,7 +182,7 @@ impl Inquiry<'_> {
 
     fn may_examine(&self, run: &Run) -> bool {
         let is_bug = run.verdict.is_failure() && run.open_task().is_none();
-        is_bug && self.session.arguments.request.views != Views::Off && self.may_run()
+        is_bug && self.session.views() != Views::Off && self.may_run()
     }
 
     /// Returns the earliest step of the test's crate whose unit test fails. If there is none, it

@@ -19,10 +19,15 @@ use crate::run::schedule::default_jobs;
 use crate::run::select::{SelectedTest, check_all_in_part, runnable_in_processes, select};
 use crate::run::verdict::TestLimits;
 use crate::run::{log_topics, origin};
-use course::{Course, Mode, Part, Result, Seeds, root};
+use course::{Course, Mode, Part, Result, Seeds, TestRequest, Views, root};
 use std::sync::Mutex;
 use std::thread::available_parallelism;
 use std::time::Duration;
+
+/// Whether this tree is an exercise, in which the learner has not asked for the cause yet.
+pub(crate) fn hides_cause() -> bool {
+    root().join(course::HIDING_FILE).exists()
+}
 
 pub(crate) fn selected<'c>(
     course: &'c Course,
@@ -110,6 +115,11 @@ impl<'s> Session<'s> {
         terminal::screen_of_failure().above(if self.arguments.is_stage { "\n" } else { "" })
     }
 
+    /// Without views, the kit looks for neither a wrong transition nor a race.
+    pub(crate) fn views(&self) -> Views {
+        if hides_cause() { Views::Off } else { self.arguments.request.views }
+    }
+
     pub(crate) fn profile(&self) -> Profile {
         Profile::of(self.arguments, &self.tests)
     }
@@ -151,7 +161,7 @@ impl<'s> Session<'s> {
             supervisor: &self.interrupt.supervisor,
             artifacts: &built.artifacts,
             limits: TestLimits::of(&self.arguments.request),
-            request: self.arguments.request.clone(),
+            request: TestRequest { views: self.views(), ..self.arguments.request.clone() },
             seed: self.arguments.seed,
             seeds: self.tests.iter().map(|_| seeds()).collect(),
             keep: self.arguments.keep,

@@ -9,8 +9,9 @@ use crate::report::finding::{self, is_change, is_look_at};
 use crate::report::findings::seen;
 use crate::report::language::{language_of_user, say};
 use crate::report::text::{is_backtrace_line, printable_up_to};
+use crate::run::session::hides_cause;
 use crate::run::unit_tests::FailedStep;
-use course::{CauseGroup, CauseId, CauseKind, NoteId, RaceSearch, Run, Statement};
+use course::{CauseGroup, CauseId, CauseKind, HIDING_FILE, NoteId, RaceSearch, Run, Statement};
 use explain::{Finding, Kind};
 use viewer::diagnosis::Moment;
 
@@ -209,6 +210,12 @@ fn add_doubts(diagnosis: &mut Diagnosis, run: &Run, explanation: &Explanation, h
             "分析被中断；重放这次运行可以得到完整的报告"
         );
         diagnosis.remarks.insert(0, vec![(Label::Note, text)]);
+    } else if hides_cause() {
+        let text = say!(
+            "this exercise hides the cause; to see it, delete the file {HIDING_FILE}, and replay",
+            "这个练习隐藏了原因；想看原因，请删除文件 {HIDING_FILE}，然后重放"
+        );
+        return diagnosis.remarks.insert(0, vec![(Label::Note, text)]);
     } else if !has_step && !diagnosis.has_suspect() && !diagnosis.has_path {
         let text = say!("the kit has not found the faulty line", "工具没有找到出错的那一行");
         diagnosis.remark(Label::Note, text);
