@@ -79,7 +79,8 @@ impl Confinement {
         }
         eprintln!(
             "NOTICE: submissions run without a sandbox: {why}. Only the checks at compile time \
-             keep the students' code away from your files and your network."
+             keep the students' code away from your files and your network, and the compiler \
+             itself can read your files."
         );
         Ok(Confinement::None)
     }

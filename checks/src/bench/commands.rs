@@ -11,7 +11,7 @@ use wait4::Wait4;
 const BUGS: [&str; 12] = [
     "votes-twice",
     "stale-vote-counted",
-    "half-is-a-majority",
+    "elected-by-a-minority",
     "truncates-always",
     "votes-by-length",
     "old-terms-counted",

@@ -46,6 +46,7 @@ pub struct Step {
     is_in_gate: bool,
     /// The CPU time that the step may take before the summary names it. It includes the builds that
     /// the step makes in a clean clone. The sweep has one budget for all its steps, `FOR`.
+    /// Programs in the sandbox or under Wine do not count.
     pub budget: Option<Duration>,
     pub lane: Lane,
     pub run: Run,

@@ -1,5 +1,5 @@
 //! Returns a history in the format of the viewer: one JSON object with every operation, its place
-//! in the longest order found, and the state after it. docs/results.md describes the fields.
+//! in the longest order found, and the state after it. Only the picture reads it.
 
 use crate::excerpt::tail;
 use crate::kv::{self, Action};
@@ -36,8 +36,10 @@ struct ViewHeader {
     verdict: &'static str,
     reason: Option<String>,
     key: Option<String>,
+    /// `s`, `line` or `event`.
     unit: &'static str,
     events: Vec<ShownEvent>,
+    /// The number of omitted operations, which are the farthest from the failure.
     left_out: usize,
     /// Whether the check decides without looking for an order, so that no operation has a place.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
@@ -59,8 +61,11 @@ struct ShownOperation {
     #[serde(rename = "return")]
     returned: Option<Value>,
     says: String,
+    /// The position, from 0, in the longest order that was found for the key.
     place: Option<usize>,
+    /// The value after the operation.
     state: Option<String>,
+    /// Marks the first operation without a place, or several in a versioned history.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     stuck: bool,
     #[serde(skip)]

@@ -86,7 +86,8 @@ steps! {
     /// Kills the controller that is at work, so that a new one recovers.
     KillController {} "kill the controller" Deaths;
     /// From now on, this share of the servers' requests arrives a second time, except during a
-    /// step that settles.
+    /// step that settles. This replaces an earlier `repeat`, and spares a request that another
+    /// fault affects.
     Repeat { share: Percent, span: Span } "repeat {share} of the requests within {span}";
     /// For the whole run, the clients' wall clock advances only in ticks.
     CoarseClock {} "give the clients a coarse wall clock";

@@ -36,7 +36,7 @@ pub struct GradingRules {
     /// Whether students get the records of their failures on real threads.
     #[serde(default)]
     pub records: bool,
-    /// Whether a hunt may start a group of one server. The course never asks for that.
+    /// Whether a hunt may start a group of one server. No graded test does.
     #[serde(default)]
     pub lone_servers: bool,
     /// Which facts a solution must provide.

@@ -40,8 +40,8 @@ impl Encoding {
             let millions = with_commas(values / 1_000_000);
             let text = format!(
                 "slow saves: {line} encoded {millions} million values, which is most of this \
-                 run's work. Does it encode the whole log at each save? `Log::encode_entries` \
-                 and `labgob::EncodedList` encode each entry only once"
+                 run's work. Does it encode the whole log at each save? \
+                 `labgob::EncodedList` encodes each entry only once"
             );
             Note::new(NoteId::HighCpu, text).at(Some(line.clone()))
         })

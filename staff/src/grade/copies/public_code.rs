@@ -15,7 +15,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 /// How many tokens the public files of a submission must have beyond the handout's. The check
-/// `learners` shows that independent solutions stay below this.
+/// `learners` shows that independent solutions stay below this: two that a model wrote have at most
+/// 57, and our answers have at least 126 per crate.
 pub(crate) const MIN_SOLVED_TOKENS: usize = 100;
 
 const REFERENCE: &str = "the reference";

@@ -2,7 +2,8 @@
 //! tests, its tests beyond the course and its hunt. Each of the three has an ordinary policy.
 //!
 //! The numbers of seeds follow from the work that the course's table records for each test, so they
-//! are the same on every machine. docs/grading.md says how they were chosen.
+//! are the same on every machine. In the zoo's tables, more seeds or scenarios found at most one
+//! more of the even-numbered bugs.
 
 use super::{GradingRules, Scoring};
 use course::{Course, Part};
