@@ -16,7 +16,7 @@ use crate::run::interrupt::{Interrupt, was_interrupted};
 use crate::run::profile::{is_appeal, is_grading};
 use crate::run::results::Results;
 use crate::run::select::SelectedTest;
-use crate::run::session::{BuildOutput, Session};
+use crate::run::session::{BuildOutput, Session, hides_cause};
 use crate::run::simulate::is_slow_to_log;
 use crate::run::unit_tests::FailedStep;
 use course::{RaceSearch, Run, Seeds, Views, edition};
@@ -167,7 +167,9 @@ impl Inquiry<'_> {
 
     /// Adds the paths of the failure to the files of a run. Without them, the report says less.
     pub(crate) fn follow(&self, run: &Run) {
-        if !run.is_over_budget() && !run.needs_earlier_seeds && !run.failure_cause().is_panic() {
+        let has_path =
+            !run.is_over_budget() && !run.needs_earlier_seeds && !run.failure_cause().is_panic();
+        if has_path && !hides_cause() {
             let _ = self.session.runner(self.built).keep_paths(self.selected, run, leads_of(run));
         }
     }

@@ -49,6 +49,9 @@ impl LastBuild {
 
     /// Remembers a build that has succeeded, unless a source has changed since it `began`.
     pub(crate) fn remember(&self, messages: &[u8], began: SystemTime) -> Option<()> {
+        // Cargo may have missed a file from a backup, or a folder that was replaced meanwhile. This
+        // gives such files a new time.
+        course::touch_restored_sources(root(), self.0.ancestors().nth(2)?).ok()?;
         let (list, of_programs) = list_of(messages)?;
         // The state is taken first, so that no change can fall between it and the comparison.
         let state = state_of(&list);
@@ -81,8 +84,6 @@ pub(crate) fn answer_make(words: &[OsString]) -> Option<bool> {
 
 fn remember_runner(folder: &Path) -> Option<()> {
     let target = own_target()?;
-    // Cargo may have missed a file from a backup. This gives it a new time, which rules it out.
-    course::touch_restored_sources(root(), &target).ok()?;
     let messages = fs::read(folder.join("messages")).ok()?;
     let mut programs = course::CargoArtifact::all_in(&messages).into_iter();
     let built = files::canonical(&programs.find_map(|it| it.program)?).ok()?;
@@ -99,7 +100,7 @@ fn list_of(messages: &[u8]) -> Option<(String, String)> {
         env::var_os(name).map(PathBuf::from).or(env::home_dir().map(|home| home.join(usual)))
     };
     sources.push(home("CARGO_HOME", ".cargo")?.join("config.toml"));
-    sources.push(home("RUSTUP_HOME", ".rustup")?.join("settings.toml"));
+    sources.extend(compilers(&home("RUSTUP_HOME", ".rustup")?));
     let mut lines = SortedSet::new();
     let mut of_programs = String::new();
     // The files of a registry never change.
@@ -116,7 +117,9 @@ fn list_of(messages: &[u8]) -> Option<(String, String)> {
             continue;
         }
         let read = compilers_list(Path::new(message["filenames"][0].as_str()?))?;
-        sources.extend(files_in(&read)?.map(|file| root().join(file)));
+        for file in files_in(&read)?.map(|file| root().join(file)) {
+            sources.push(file.exists().then_some(file)?);
+        }
         let names = read.lines().filter_map(|it| it.strip_prefix("# env-dep:")?.split('=').next());
         lines.extend(names.map(|name| format!("{VARIABLE}{name}")));
         if let Some(program) = message["executable"].as_str() {
@@ -128,6 +131,15 @@ fn list_of(messages: &[u8]) -> Option<(String, String)> {
         lines.insert(format!("{SOURCE}{}", source.to_str().filter(|it| !it.contains('\n'))?));
     }
     (!of_programs.is_empty()).then(|| (Vec::from_iter(lines).join("\n"), of_programs))
+}
+
+/// Returns the files of which one changes if Rust is updated, or if another version is chosen.
+fn compilers(rustup: &Path) -> Vec<PathBuf> {
+    let toolchains = fs::read_dir(rustup.join("toolchains")).into_iter().flatten().flatten();
+    let path = env::var_os("PATH").unwrap_or_default();
+    let folders = toolchains.map(|it| it.path().join("bin")).chain(env::split_paths(&path));
+    let programs = folders.map(|it| it.join(format!("rustc{}", env::consts::EXE_SUFFIX)));
+    programs.filter(|it| it.exists()).chain([rustup.join("settings.toml")]).collect()
 }
 
 /// Reads the file `name.d`, which the compiler writes beside `name` and `libname.rlib`.

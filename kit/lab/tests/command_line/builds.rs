@@ -242,6 +242,32 @@ fn cargo_builds_only_after_a_change_of_anything_that_the_compiler_has_read() {
 }
 
 #[test]
+fn a_source_that_is_deleted_during_a_build_is_missed_by_the_next_one() {
+    let bench = Bench::new("deleted-meanwhile");
+    let tree = tree(&bench, "tree", "word");
+    fs::create_dir_all(bench.file("shared/debug")).unwrap();
+    lab(&bench, &tree, &[]).says("<word>");
+    write(&tree.join("raft/src/lib.rs"), "mod word;\npub use word::WORD;");
+    write(&tree.join("raft/src/word.rs"), "pub const WORD: &str = \"old\";");
+    // `linear` is compiled after `raft`.
+    let script = "case \"$*\" in *'name linear '*) rm -f raft/src/word.rs;; esac\nexec \"$@\"";
+    let wrapper = program(&bench, script);
+    let deletes = [("RUSTC_WRAPPER", wrapper.to_str().unwrap())];
+    lab(&bench, &tree, &deletes).says("<old>");
+    lab(&bench, &tree, &deletes).exits(3);
+}
+
+fn program(bench: &Bench, script: &str) -> PathBuf {
+    let text = bench.file("script");
+    write(&text, &format!("#!/bin/sh\n{script}\n"));
+    // Another thread may fork while this one writes, and a file that is open cannot be started.
+    let program = bench.file("wrapper");
+    fs::set_permissions(&text, PermissionsExt::from_mode(0o755)).unwrap();
+    assert!(Command::new("cp").args([&text, &program]).status().unwrap().success());
+    program
+}
+
+#[test]
 fn only_an_error_in_the_students_code_is_blamed_on_it() {
     let bench = Bench::new("blamed-build");
     let tree = tree(&bench, "tree", "word");
@@ -250,12 +276,7 @@ fn only_an_error_in_the_students_code_is_blamed_on_it() {
         let last = ran.exits(code).stderr.lines().last().unwrap_or_default();
         assert!(last.contains(words), "{}", ran.stderr);
     };
-    let killer = bench.file("killer");
-    write(&killer, "#!/bin/sh\ncase \"$*\" in *'name raft '*) kill -9 $$;; esac\nexec \"$@\"\n");
-    // Another thread may fork while this one writes, and a file that is open cannot be started.
-    let wrapper = bench.file("wrapper");
-    fs::set_permissions(&killer, PermissionsExt::from_mode(0o755)).unwrap();
-    assert!(Command::new("cp").args([&killer, &wrapper]).status().unwrap().success());
+    let wrapper = program(&bench, "case \"$*\" in *'name raft '*) kill -9 $$;; esac\nexec \"$@\"");
     let killed = [("RUSTC_WRAPPER", wrapper.to_str().unwrap())];
     fails(&killed, 4, "signal 9, SIGKILL: if memory is short, close other programs, or set CARGO_");
     fails(&[("RUSTFLAGS", "-Clinker=false")], 4, "the compiler reported no error in your code");

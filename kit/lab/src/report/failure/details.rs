@@ -9,6 +9,7 @@ use crate::report::text::{after, counted, short, typed};
 use crate::report::{finding, picture, steps};
 use crate::run::profile::is_appeal;
 use crate::run::reproduce::{command_to_reproduce, command_to_shrink, command_to_simulate};
+use crate::run::session::hides_cause;
 use crate::run::unit_tests::FailedStep;
 use course::{LabKind, MAKE, Part, RunRecord, Statement, seed_with_version};
 use explain::Kind;
@@ -36,7 +37,7 @@ pub(crate) fn of(
         }
         let thread = &failed_at.thread;
         let mut text = say!("the thread {thread} noticed the failure", "线程 {thread} 发现了失败");
-        if let Some(line) = &failed_at.your_line {
+        if let Some(line) = failed_at.your_line.as_ref().filter(|_| !hides_cause()) {
             text += &say!("; its last line of yours was {line}", "；它最后运行的你的代码是 {line}");
         }
         details.push(Section::new(text));
