@@ -3,6 +3,7 @@
 //!
 //! This is never a failure, because a correct leader may back off. A leader that waits for a reply
 //! gets no note, and neither does one that may have removed the follower, or that is merely late.
+//! A pause in a gap may outlast the leader's term, so a run with such pauses gets no note either.
 
 use course::{Note, NoteId, SortedMap};
 use labrt::time::Duration;
@@ -31,6 +32,7 @@ struct Link {
 
 impl Silence {
     pub(super) fn see(&mut self, what: &EventKind, at: Duration) {
+        self.is_excused |= labrt::sim::has_pauses_in_gaps();
         match what {
             EventKind::AskedMembers { .. } => self.is_excused = true,
             EventKind::Crashed { server } => self.links.retain(|link, _| link.0 != server.server),

@@ -33,6 +33,11 @@ pub fn pause_in_gaps(spacing: usize, longest: Duration, duration: Duration) {
     }
 }
 
+/// Whether threads may pause in their gaps, or could earlier in this run.
+pub fn has_pauses_in_gaps() -> bool {
+    current_sim().is_some_and(|sim| sim.has_pauses_in_gaps())
+}
+
 /// Runs a call of the test into a server. It may pause in its gaps like a thread of that server.
 #[doc(hidden)]
 pub fn call_into_server<T>(call: impl FnOnce() -> T) -> T {
