@@ -76,15 +76,15 @@ pub(crate) fn chunk_sizes(
 pub(crate) struct JobQueue {
     tests: Vec<RemainingRuns>,
     turn: usize,
-    /// After each of its jobs, a test's next one may be this many times as large.
-    growth: u64,
+    /// Whether the first failure ends all runs.
+    is_search: bool,
 }
 
 #[derive(Debug)]
 struct RemainingRuns {
     test: usize,
     runs: VecDeque<Range<u64>>,
-    /// The most runs that one process performs.
+    /// The number of runs that one process usually performs.
     chunk: u64,
     /// The most runs of the next job.
     allowed: u64,
@@ -101,16 +101,16 @@ impl JobQueue {
             test,
             runs: done.gaps_within(whole.clone()).into(),
             chunk: chunk.into(),
-            allowed: u64::MAX,
+            allowed: chunk.into(),
         });
-        JobQueue { tests: left.collect(), turn: 0, growth: u64::MAX }
+        JobQueue { tests: left.collect(), turn: 0, is_search: false }
     }
 
     /// Begins with one seed of each test. The jobs of a search then grow slowly, so that no test
     /// waits long for a seed that may end it.
     pub(crate) fn one_seed_first(mut self, is_search: bool) -> JobQueue {
         self.tests.iter_mut().for_each(|left| left.allowed = 1);
-        JobQueue { growth: if is_search { 2 } else { u64::MAX }, ..self }
+        JobQueue { is_search, ..self }
     }
 
     pub(crate) fn is_empty(&self) -> bool {
@@ -142,16 +142,20 @@ impl Iterator for JobQueue {
         (0..self.tests.len()).find_map(|_| {
             let turn = self.turn;
             self.turn = (turn + 1) % self.tests.len();
-            self.tests[turn].next(self.growth)
+            self.tests[turn].next(self.is_search)
         })
     }
 }
 
 impl RemainingRuns {
-    fn next(&mut self, growth: u64) -> Option<Job> {
+    fn next(&mut self, is_search: bool) -> Option<Job> {
         let range = self.runs.front_mut()?;
-        let count = self.chunk.min(self.allowed).min(range.end - range.start);
-        self.allowed = self.allowed.saturating_mul(growth);
+        let count = self.allowed.min(range.end - range.start);
+        self.allowed = match is_search {
+            true => self.chunk.min(2 * self.allowed),
+            // The second job makes up for a short first one, so that no further process is needed.
+            false => self.chunk + self.chunk.saturating_sub(self.allowed),
+        };
         let first = range.start + 1;
         range.start += count;
         if range.is_empty() {

@@ -59,7 +59,7 @@ fn after_one_seed_of_each_test_the_jobs_of_a_search_grow_slowly() {
         Vec::from_iter(jobs.one_seed_first(is_search).map(|job| job.count))
     };
     assert_eq!(sizes(true), [1, 1, 2, 2, 4, 4, 5, 5]);
-    assert_eq!(sizes(false), [1, 1, 5, 8, 5, 3, 1]);
+    assert_eq!(sizes(false), [1, 1, 9, 11, 2]);
 }
 
 #[test]
