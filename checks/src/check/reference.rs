@@ -5,7 +5,7 @@
 
 use super::programs::{lab, run};
 use super::{CheckRun, seed_hashes};
-use course::{DEFAULT_EDITION, Error, Part, Result, RunVerdict, TestRequest, about};
+use course::{DEFAULT_EDITION, Error, NoteId, Part, Result, Run, RunVerdict, TestRequest, about};
 use handout::editions;
 use staff::results::Results;
 use staff::work_tree::target_directory;
@@ -52,7 +52,11 @@ pub fn simulate_beyond_graded_tests(check: &CheckRun) -> Result<()> {
     simulate(check, "--optimized=0 --seeds=1 --check=determinism 1 2A 2B")?;
     // A hunt's scenarios may change with each release, so their hashes are not compared.
     let hunts = "--optimized=0 --seeds=5 hunt-2 hunt-3 hunt-4 hunt-5";
-    run_lab_test(check, hunts, &[], &[], &target_directory().join("check.json")).map(drop)
+    let results = run_lab_test(check, hunts, &[], &[], &target_directory().join("check.json"))?;
+    // The hunts stall threads, which must not make a correct leader look silent.
+    let is_blamed = |run: &Run| run.notes.iter().any(|note| note.id == NoteId::SilentLeader);
+    let blamed = results.all().filter(|(_, run)| is_blamed(run));
+    Error::of(&Vec::from_iter(blamed.map(|(test, _)| format!("{test} notes a silent leader"))))
 }
 
 pub fn simulate_few_seeds(check: &CheckRun) -> Result<()> {

@@ -55,7 +55,7 @@ use backend::{BackendDriver, driver_for};
 pub use choices::Choices;
 pub(crate) use engine::Engine;
 #[doc(hidden)]
-pub use gaps::{call_into_server, has_pauses_in_gaps, pause_in_gaps};
+pub use gaps::{call_into_server, has_stalled_thread, pause_in_gaps};
 pub use guard::on_fatal;
 pub use options::{Backend, LateKind, LatenessSettings, Policy, Reorder, Schedule};
 pub use script::{Followed, OnDivergence, Replay};

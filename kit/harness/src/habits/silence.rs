@@ -3,9 +3,10 @@
 //!
 //! This is never a failure, because a correct leader may back off. A leader that waits for a reply
 //! gets no note, and neither does one that may have removed the follower, or that is merely late.
-//! A pause in a gap may outlast the leader's term, so a run with such pauses gets no note either.
+//! A thread that the test stalls may miss the rest of its term, so such a run gets no note either.
 
 use course::{Note, NoteId, SortedMap};
+use labrt::sim;
 use labrt::time::Duration;
 use trace::{Call, EventKind, Fact};
 
@@ -32,7 +33,6 @@ struct Link {
 
 impl Silence {
     pub(super) fn see(&mut self, what: &EventKind, at: Duration) {
-        self.is_excused |= labrt::sim::has_pauses_in_gaps();
         match what {
             EventKind::AskedMembers { .. } => self.is_excused = true,
             EventKind::Crashed { server } => self.links.retain(|link, _| link.0 != server.server),
@@ -53,7 +53,8 @@ impl Silence {
         let (from, to) = ends(call)?;
         let Some(term) = term_of_leader(call) else {
             let Some(Fact::RequestVote { term, .. }) = call.fact else { return None };
-            self.found = self.found.or_else(|| self.silent_towards(from, term));
+            let silent = || self.silent_towards(from, term).filter(|_| !sim::has_stalled_thread());
+            self.found = self.found.or_else(silent);
             return None;
         };
         // A late thread sends after all.

@@ -33,9 +33,9 @@ pub fn pause_in_gaps(spacing: usize, longest: Duration, duration: Duration) {
     }
 }
 
-/// Whether threads may pause in their gaps, or could earlier in this run.
-pub fn has_pauses_in_gaps() -> bool {
-    current_sim().is_some_and(|sim| sim.has_pauses_in_gaps())
+/// Whether the test has paused or stalled a thread for long, at any time in this run.
+pub fn has_stalled_thread() -> bool {
+    current_sim().is_some_and(|sim| sim.has_stalled_thread())
 }
 
 /// Runs a call of the test into a server. It may pause in its gaps like a thread of that server.

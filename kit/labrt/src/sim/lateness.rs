@@ -69,6 +69,8 @@ pub(super) struct LateThreads {
     points_until_delay: u64,
     /// The threads that are late now: until when, their number, and their task.
     late: BinaryHeap<Reverse<(u64, u64, TaskId)>>,
+    /// Whether a thread has been later than the seed alone can make it.
+    pub(super) has_stalled: bool,
 }
 
 impl LateThreads {
@@ -98,6 +100,7 @@ impl LateThreads {
             rng,
             points_until_delay: points_left,
             late,
+            has_stalled: false,
         }
     }
 
@@ -220,7 +223,8 @@ impl LateThreads {
         from + self.rng.below((to - from) as usize) as u64
     }
 
-    pub(super) fn add(&mut self, until: u64, number: u64, task: TaskId) {
+    pub(super) fn add(&mut self, now: u64, until: u64, number: u64, task: TaskId) {
+        self.has_stalled |= until.saturating_sub(now) > SEVERE_DELAY_NANOS.1;
         self.late.push(Reverse((until, number, task)));
     }
 

@@ -32,10 +32,6 @@ impl Engine {
         self.follows_gaps.store(true, Ordering::Relaxed);
     }
 
-    pub(crate) fn has_pauses_in_gaps(&self) -> bool {
-        self.follows_gaps.load(Ordering::Relaxed)
-    }
-
     /// Begins or ends a call of the running thread into a server. No gap spans two calls.
     pub(crate) fn set_in_server_call(&self, is_in_call: bool) {
         if self.follows_gaps.load(Ordering::Relaxed) {

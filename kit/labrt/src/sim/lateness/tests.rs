@@ -97,9 +97,18 @@ fn lengths_fill_every_octave_and_no_more() {
 fn the_soonest_goes_first_and_of_one_moment_the_oldest() {
     let mut threads = of_kind(LateKind::Woken, false);
     for (until, number, task) in [(30, 1, 4), (20, 7, 5), (20, 6, 9)] {
-        threads.add(until, number, task);
+        threads.add(0, until, number, task);
     }
     assert_eq!(threads.soonest_release(), Some(20));
     let order: Vec<_> = std::iter::from_fn(|| threads.pop()).collect();
     assert_eq!(order, [9, 5, 4]);
+}
+
+#[test]
+fn only_a_delay_beyond_those_of_the_seed_is_a_stall() {
+    let mut threads = of_kind(LateKind::Woken, true);
+    threads.add(5, 30_000_005, 1, 1);
+    assert!(!threads.has_stalled);
+    threads.add(5, 30_000_006, 2, 2);
+    assert!(threads.has_stalled);
 }
