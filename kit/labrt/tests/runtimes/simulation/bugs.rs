@@ -150,7 +150,7 @@ fn a_wait_without_a_loop_is_a_bug_only_with_the_condvar_of_std() {
 }
 
 #[test]
-#[ignore = "a measurement: docs/measurements.md summarizes the table that it prints"]
+#[ignore = "a measurement: it prints how many seeds reveal each race, per policy"]
 fn percentages() {
     let random = [0.0, 0.1, 0.3, 0.6, 1.0].map(|preemption| Policy::Random { preemption });
     let pct = [1, 2, 3].map(|depth| Policy::Pct { depth });
