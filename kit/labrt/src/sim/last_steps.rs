@@ -50,7 +50,7 @@ impl LastSteps {
     /// Forgets the previous run, which must have ended.
     pub(crate) fn clear(&self) {
         // SAFETY: the page is mapped, and no run uses it.
-        unsafe { self.0.write_volatile(EMPTY) };
+        unsafe { self.0.write(EMPTY) };
     }
 
     /// From now on, this process records its steps here. It must never drop `self`.
@@ -59,8 +59,9 @@ impl LastSteps {
     }
 
     fn read(&self) -> Page {
-        // SAFETY: the page is mapped. Its run has ended.
-        unsafe { self.0.read_volatile() }
+        // SAFETY: the page is mapped, and its run has ended. A volatile read would be compiled byte
+        // by byte, which takes the optimizer many seconds.
+        unsafe { self.0.read() }
     }
 
     /// The thread that ran last.
