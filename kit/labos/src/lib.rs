@@ -2,7 +2,8 @@
 //! Windows.
 //!
 //! Most modules have a `unix.rs`, which documents each function, and a `windows.rs`, which says
-//! only what is different there.
+//! only what is different there. They call the C library directly, because a safe wrapper such as
+//! rustix would add a twentieth to a student's first build.
 
 #![cfg_attr(clippy, warn(unreachable_pub))]
 
@@ -23,6 +24,12 @@ pub fn require_unix(what: &str) -> Result<(), String> {
         true => Ok(()),
         false => Err(format!("{what} does not work on Windows itself: use WSL2")),
     }
+}
+
+/// Converts the result of a function of Unix that returns -1 for an error.
+#[cfg(unix)]
+fn succeeded(result: libc::c_int) -> std::io::Result<()> {
+    if result == -1 { Err(std::io::Error::last_os_error()) } else { Ok(()) }
 }
 
 /// Converts the result of a function of Windows that returns 0 for an error.

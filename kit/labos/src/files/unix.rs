@@ -1,8 +1,10 @@
 //! Files on Linux and macOS.
 
-use rustix::fs::{Access, access, statvfs};
+use crate::succeeded;
+use std::ffi::CString;
 use std::fs::{self, File, Metadata, Permissions};
 use std::io;
+use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::{FileExt, MetadataExt, PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -71,7 +73,9 @@ pub fn move_folder(from: &Path, to: &Path) -> io::Result<()> {
 
 /// Checks that this user may write an existing file. The reader of a pipe does not notice.
 pub fn check_writable(file: &Path) -> io::Result<()> {
-    Ok(access(file, Access::WRITE_OK)?)
+    let file = CString::new(file.as_os_str().as_bytes())?;
+    // SAFETY: the name ends with a zero.
+    succeeded(unsafe { libc::access(file.as_ptr(), libc::W_OK) })
 }
 
 pub fn is_executable(file: &Path) -> bool {
@@ -108,6 +112,11 @@ pub fn sync_folder(folder: &Path) -> io::Result<()> {
 
 /// How many bytes this user can still write to the disk of a folder.
 pub fn free_bytes(folder: &Path) -> io::Result<u64> {
-    let disk = statvfs(folder)?;
-    Ok(disk.f_bavail * disk.f_frsize)
+    let folder = CString::new(folder.as_os_str().as_bytes())?;
+    // SAFETY: the name ends with a zero, and all zeros are a valid `statvfs`.
+    let disk = unsafe {
+        let mut disk: libc::statvfs = std::mem::zeroed();
+        succeeded(libc::statvfs(folder.as_ptr(), &raw mut disk)).map(|()| disk)
+    }?;
+    Ok((u128::from(disk.f_bavail) * u128::from(disk.f_frsize)).try_into().unwrap_or(u64::MAX))
 }

@@ -1,7 +1,9 @@
 //! Processes on Linux and macOS.
 
-use rustix::process::{Pid, Resource, Rlimit, Signal, kill_process, setrlimit, test_kill_process};
+use crate::succeeded;
+use rlimit::Resource;
 use std::env;
+use std::ffi::CStr;
 use std::io;
 use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::process::CommandExt;
@@ -17,13 +19,23 @@ pub const CAN_REBUILD_ITSELF: bool = true;
 
 /// Whether this user has a process with this id.
 pub fn exists(id: u32) -> bool {
-    let id = id.try_into().ok().and_then(Pid::from_raw);
-    id.is_some_and(|id| test_kill_process(id).is_ok())
+    id.try_into().is_ok_and(|id| id > 0 && send_signal(id, 0).is_ok())
+}
+
+/// A negative id stands for a whole group.
+pub(crate) fn send_signal(id: libc::pid_t, signal: libc::c_int) -> io::Result<()> {
+    // SAFETY: the call accesses no memory of ours.
+    succeeded(unsafe { libc::kill(id, signal) })
 }
 
 /// The name of the machine, on which the ids of processes are unique.
 pub fn host_name() -> String {
-    rustix::system::uname().nodename().to_string_lossy().into_owned()
+    // SAFETY: all zeros are a valid `utsname`, and each of its names ends with a zero.
+    unsafe {
+        let mut names: libc::utsname = std::mem::zeroed();
+        libc::uname(&raw mut names);
+        CStr::from_ptr(names.nodename.as_ptr()).to_string_lossy().into_owned()
+    }
 }
 
 /// A child that shares this program's terminal, and supervises children of its own.
@@ -41,19 +53,20 @@ impl Foreground {
     /// Ends the child with its children, and waits for it.
     pub fn stop(mut self) -> io::Result<()> {
         // The child may have ended by itself.
-        let _ = kill_process(Pid::from_child(&self.0), Signal::TERM);
+        let _ = send_signal(self.0.id().cast_signed(), libc::SIGTERM);
         self.0.wait().map(drop)
     }
 }
 
 /// Lets a command and its children use only the CPU time that others leave.
 pub fn lower_priority(command: &mut Command) {
-    let lower = || {
-        let _ = rustix::process::nice(19);
-        Ok(())
-    };
     // SAFETY: between fork and exec, the closure only makes system calls.
-    unsafe { command.pre_exec(lower) };
+    unsafe {
+        command.pre_exec(|| {
+            libc::nice(19);
+            Ok(())
+        })
+    };
 }
 
 /// Goes on as another program. Returns only if that cannot be started.
@@ -106,13 +119,13 @@ pub fn socket_to_parent() -> io::Result<Socket> {
 /// starts. A limit that the system refuses is skipped: macOS does not limit memory.
 pub fn limit_resources(command: &mut Command, cpu: Duration, memory_mib: u64, file_mib: u64) {
     let limits = [
-        (Resource::Cpu, cpu.as_secs()),
-        (Resource::As, memory_mib << 20),
-        (Resource::Fsize, file_mib << 20),
+        (Resource::CPU, cpu.as_secs()),
+        (Resource::AS, memory_mib << 20),
+        (Resource::FSIZE, file_mib << 20),
     ];
     let set_limits = move || {
         for (resource, limit) in limits {
-            let _ = setrlimit(resource, Rlimit { current: Some(limit), maximum: Some(limit) });
+            let _ = resource.set(limit, limit);
         }
         Ok(())
     };

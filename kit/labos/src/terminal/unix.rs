@@ -1,17 +1,16 @@
 //! The terminal on Linux and macOS.
 
 use super::Size;
-use rustix::process::getpgrp;
-use rustix::stdio::{stderr, stdin, stdout};
-use rustix::termios::{
-    LocalModes, OptionalActions, Termios, tcgetattr, tcgetpgrp, tcgetwinsize, tcsetattr,
-};
-use std::env;
-use std::os::fd::BorrowedFd;
+use crate::succeeded;
+use libc::{STDERR_FILENO, STDIN_FILENO, STDOUT_FILENO, tcflag_t, termios};
+use std::os::fd::RawFd;
+use std::{env, fmt, mem};
 
 /// The size of the terminal behind the standard output.
 pub fn size() -> Option<Size> {
-    let size = tcgetwinsize(stdout()).ok()?;
+    let mut size = libc::winsize { ws_row: 0, ws_col: 0, ws_xpixel: 0, ws_ypixel: 0 };
+    // SAFETY: this request writes only a `winsize`.
+    succeeded(unsafe { libc::ioctl(STDOUT_FILENO, libc::TIOCGWINSZ, &raw mut size) }).ok()?;
     Some(Size { columns: size.ws_col.into(), rows: size.ws_row.into() })
 }
 
@@ -27,39 +26,42 @@ pub fn is_chinese_by_default() -> bool {
 
 /// Keeps the terminal from showing typed control characters, such as `^C`.
 pub fn hide_control_characters() -> Option<ChangedMode> {
-    ChangedMode::without(stderr(), LocalModes::ECHOCTL)
+    ChangedMode::without(STDERR_FILENO, libc::ECHOCTL)
 }
 
 /// Lets the standard input return keys as they are pressed, without showing them.
 pub fn read_single_keys() -> Option<ChangedMode> {
-    ChangedMode::without(stdin(), LocalModes::ICANON | LocalModes::ECHO)
+    ChangedMode::without(STDIN_FILENO, libc::ICANON | libc::ECHO)
 }
 
 /// Restores the settings of a terminal when it is dropped.
-#[derive(Debug)]
 pub struct ChangedMode {
-    terminal: BorrowedFd<'static>,
-    before: Termios,
-    removed: LocalModes,
+    terminal: RawFd,
+    before: termios,
+    removed: tcflag_t,
 }
 
 impl ChangedMode {
     /// Returns `None` if there is no terminal whose settings can be changed.
-    fn without(terminal: BorrowedFd<'static>, modes: LocalModes) -> Option<ChangedMode> {
-        let before = tcgetattr(terminal).ok()?;
-        let mut settings = before.clone();
-        settings.local_modes.remove(modes);
-        apply_settings(terminal, &settings);
-        Some(ChangedMode { terminal, before, removed: modes })
+    fn without(terminal: RawFd, removed: tcflag_t) -> Option<ChangedMode> {
+        let mode = ChangedMode { terminal, before: settings_of(terminal)?, removed };
+        mode.renew();
+        Some(mode)
     }
 
     /// Changes the mode again if a shell has reset it, as after Ctrl-Z and `fg`. Returns whether it
     /// did.
     pub fn renew(&self) -> bool {
-        let Ok(mut settings) = tcgetattr(self.terminal) else { return false };
-        let is_reset = settings.local_modes.intersects(self.removed);
-        settings.local_modes.remove(self.removed);
+        let Some(mut settings) = settings_of(self.terminal) else { return false };
+        let is_reset = settings.c_lflag & self.removed != 0;
+        settings.c_lflag &= !self.removed;
         is_reset && apply_settings(self.terminal, &settings)
+    }
+}
+
+impl fmt::Debug for ChangedMode {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.debug_struct("ChangedMode").finish_non_exhaustive()
     }
 }
 
@@ -69,9 +71,19 @@ impl Drop for ChangedMode {
     }
 }
 
-/// Returns whether it succeeded.
-fn apply_settings(terminal: BorrowedFd, settings: &Termios) -> bool {
-    // The system would suspend a background process that tries this.
-    tcgetpgrp(terminal).is_ok_and(|foreground| foreground == getpgrp())
-        && tcsetattr(terminal, OptionalActions::Now, settings).is_ok()
+fn settings_of(terminal: RawFd) -> Option<termios> {
+    // SAFETY: all zeros are a valid `termios`, and the call writes only to it.
+    unsafe {
+        let mut settings = mem::zeroed();
+        succeeded(libc::tcgetattr(terminal, &raw mut settings)).ok().map(|()| settings)
+    }
+}
+
+/// Returns whether it succeeded. The system would suspend a background process that tries this.
+fn apply_settings(terminal: RawFd, settings: &termios) -> bool {
+    // SAFETY: the calls only read the settings.
+    unsafe {
+        libc::tcgetpgrp(terminal) == libc::getpgrp()
+            && libc::tcsetattr(terminal, libc::TCSANOW, settings) == 0
+    }
 }
