@@ -27,11 +27,15 @@ macro_rules! steps {
             /// The text of every step, with its fields in braces.
             pub const TEMPLATES: &[&str] = &[$($template),*];
 
-            /// The result of reading the words as each of the steps.
+            /// The result of reading the words as each step that may begin like them.
             pub(crate) fn readings(words: &[&str]) -> Vec<Result<Self, $crate::table::Mismatch>> {
-                vec![$($crate::table::Reader::new($template, words).read(|_reader| {
-                    Ok(Self::$name { $($field: _reader.argument()?),* })
-                })),*]
+                let mut readings = Vec::new();
+                $(if $crate::table::may_begin($template, words) {
+                    readings.push($crate::table::Reader::new($template, words).read(|_reader| {
+                        Ok(Self::$name { $($field: _reader.argument()?),* })
+                    }));
+                })*
+                readings
             }
 
             /// The feature without which a part cannot play the step.
@@ -74,6 +78,15 @@ pub(crate) struct Mismatch {
     /// The number of words that fit.
     pub(crate) position: usize,
     pub(crate) expected: &'static str,
+}
+
+/// Rules most templates out by their first letters, because every command reads all scenario files.
+pub(crate) fn may_begin(template: &str, words: Words<'_>) -> bool {
+    match (template.as_bytes(), words.first().map(|word| word.as_bytes())) {
+        ([b'{', ..], _) => true,
+        ([a, b, ..], Some([c, d, ..])) => a.eq_ignore_ascii_case(c) && b.eq_ignore_ascii_case(d),
+        _ => false,
+    }
 }
 
 /// Reads the words of a line along a template.
