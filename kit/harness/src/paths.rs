@@ -13,7 +13,6 @@ use labrt::watch::{self, Action, Object, thread_number};
 use labrt::{thread, world};
 use std::backtrace::Backtrace;
 use std::collections::VecDeque;
-use std::mem::discriminant;
 use std::panic::Location;
 use trace::paths::{self, Anchor, Did, Lead, ThreadPath};
 use trace::{Event, EventKind, Reaction, Stream, Watcher};
@@ -236,7 +235,7 @@ impl Paths {
             search.follows.take_if(|thread| ends_work && *thread == me);
             let Anchor::Event(wanted) = &search.lead.anchor else { continue };
             let distance = (at - search.lead.at).abs();
-            if is_same(wanted, what) && search.found.is_none_or(|(_, best)| distance < best) {
+            if wanted.fits(what) && search.found.is_none_or(|(_, best)| distance < best) {
                 let begins_work = matches!(what, Arrived { .. } | Called { .. } | Delivered { .. });
                 search.found = Some((last, distance));
                 search.follows = begins_work.then_some(me);
@@ -289,7 +288,7 @@ impl Paths {
         for search in self.searches.iter_mut().filter(|it| it.follows == Some(thread_number())) {
             // The thread that handles a reply goes on to other work.
             let has_reply =
-                matches!(search.lead.anchor, Anchor::Event(EventKind::Delivered { .. }));
+                matches!(&search.lead.anchor, Anchor::Event(mark) if mark.delivers_reply);
             if has_reply && (did == Did::Call || rests) {
                 search.follows = None;
             } else {
@@ -321,19 +320,4 @@ impl Paths {
 
 fn is_during(lead: &Lead, at: f64) -> bool {
     (lead.period.0..=lead.period.1).contains(&at)
-}
-
-/// A replay lacks the texts of an event, and may have a slightly different time.
-fn is_same(one: &EventKind, other: &EventKind) -> bool {
-    use EventKind::{Called, Returned};
-    match (one, other) {
-        _ if discriminant(one) != discriminant(other) => false,
-        (
-            Called { client, .. } | Returned { client, .. },
-            Called { client: other, .. } | Returned { client: other, .. },
-        ) => client == other,
-        _ => {
-            one.call().zip(other.call()).map_or_else(|| one == other, |(a, b)| a.number == b.number)
-        }
-    }
 }

@@ -35,9 +35,10 @@ const STUDENT_HANDLERS: u32 = 1;
 /// The number of the first client end, on the test's side.
 const FIRST_CLIENT_END: u32 = 1;
 
-/// The names of the messages that a host sends: an event; the level, topic and text of a line of
-/// its log; the server's failure.
-const EVENT_NOTE: &str = "event";
+/// The names of the messages that a host sends: the two kinds of event that a server records; the
+/// level, topic and text of a line of its log; the server's failure.
+const SAVED_NOTE: &str = "saved";
+const SHARDED_NOTE: &str = "sharded";
 const LOG_NOTE: &str = "log";
 const FAILURE_NOTE: &str = "failed";
 

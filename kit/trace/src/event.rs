@@ -220,20 +220,6 @@ pub enum EventKind {
     },
 }
 
-/// These functions are not generic, so that serde's code for events is compiled only in this crate.
-impl EventKind {
-    #[must_use]
-    pub fn to_json(&self) -> Vec<u8> {
-        serde_json::to_vec(self).expect("cannot serialize the event")
-    }
-
-    /// # Errors
-    /// If the JSON was not written by [`to_json`](EventKind::to_json).
-    pub fn from_json(json: &[u8]) -> Result<EventKind, serde_json::Error> {
-        serde_json::from_slice(json)
-    }
-}
-
 /// Values that another version has written are left out, and the event keeps its text.
 fn if_known<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Box<About>>, D::Error> {
     Ok(About::deserialize(from).ok().map(Box::new))

@@ -16,7 +16,9 @@ use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Write};
 use std::ops::RangeInclusive;
+use std::panic::resume_unwind;
 use std::path::Path;
+use std::thread;
 
 /// The name of the file in the directory of a test's run.
 pub const NAME: &str = "events.jsonl";
@@ -162,8 +164,7 @@ impl<W: Write> Writer<W> {
     }
 }
 
-/// Returns an event's line. Not generic, for the same reason as
-/// [`EventKind::to_json`](crate::EventKind::to_json).
+/// Returns an event's line. It is not generic, so that only this crate compiles serde's code.
 fn line(event: &Event) -> Option<Vec<u8>> {
     let mut line = serde_json::to_vec(event).ok()?;
     line.push(b'\n');
@@ -176,13 +177,14 @@ fn line(event: &Event) -> Option<Vec<u8>> {
 /// If the file cannot be read, is not a trace, or has another version of the format.
 #[inline]
 pub fn read(path: &Path) -> io::Result<Trace> {
-    let mut trace = read_from(BufReader::new(File::open(path)?))?;
     // Other files of events in a run's folder belong to other runs.
-    if path.ends_with(NAME) {
-        let states = states::file::read(&path.with_file_name(states::file::NAME));
-        trace.states = states.unwrap_or_default();
-    }
-    Ok(trace)
+    let beside = path.ends_with(NAME).then(|| path.with_file_name(states::file::NAME));
+    thread::scope(|scope| {
+        let states = scope.spawn(|| states::file::read(beside.as_ref()?).ok());
+        let trace = read_from(BufReader::new(File::open(path)?))?;
+        let states = states.join().unwrap_or_else(|panic| resume_unwind(panic));
+        Ok(Trace { states: states.unwrap_or_default(), ..trace })
+    })
 }
 
 /// Like [`read`], for a trace that another program prints.

@@ -5,6 +5,8 @@
 
 use crate::EventKind;
 use serde::{Deserialize, Serialize};
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+use std::mem::discriminant;
 use std::path::Path;
 use std::{fs, io};
 
@@ -32,9 +34,45 @@ pub struct Lead {
 pub enum Anchor {
     /// The path leads to this event. If the event begins a piece of work, as an arrival does, the
     /// path is that work.
-    Event(EventKind),
+    Event(EventMark),
     /// The path leads to the last action of the thread with this name.
     Thread(String),
+}
+
+/// Identifies an event in a replay, which lacks its texts and may have a slightly different time.
+/// With the whole event, every test program would have to compile a parser for events.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct EventMark {
+    kind: u64,
+    subject: String,
+    pub delivers_reply: bool,
+}
+
+impl EventMark {
+    #[must_use]
+    pub fn of(event: &EventKind) -> EventMark {
+        let delivers_reply = matches!(event, EventKind::Delivered { .. });
+        EventMark { kind: kind_of(event), subject: subject_of(event), delivers_reply }
+    }
+
+    #[must_use]
+    pub fn fits(&self, event: &EventKind) -> bool {
+        self.kind == kind_of(event) && self.subject == subject_of(event)
+    }
+}
+
+fn kind_of(event: &EventKind) -> u64 {
+    BuildHasherDefault::<DefaultHasher>::new().hash_one(discriminant(event))
+}
+
+fn subject_of(event: &EventKind) -> String {
+    match (event, event.call()) {
+        (EventKind::Called { client, .. } | EventKind::Returned { client, .. }, _) => {
+            client.to_string()
+        }
+        (_, Some(call)) => call.number.to_string(),
+        _ => format!("{event:?}"),
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

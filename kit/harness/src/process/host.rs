@@ -1,8 +1,8 @@
 //! The process of one server. Its standard input connects it to the test's process.
 
 use super::{
-    Assignment, EVENT_NOTE, FAILURE_NOTE, FIRST_CLIENT_END, KIT_HANDLERS, LOG_NOTE, Ready,
-    STUDENT_HANDLERS,
+    Assignment, FAILURE_NOTE, FIRST_CLIENT_END, KIT_HANDLERS, LOG_NOTE, Ready, SAVED_NOTE,
+    SHARDED_NOTE, STUDENT_HANDLERS,
 };
 use crate::failing::first_line;
 use crate::graded::memory;
@@ -18,7 +18,7 @@ use serde::de::DeserializeOwned;
 use std::path::PathBuf;
 use std::process::exit;
 use std::sync::{Arc, OnceLock};
-use trace::{Event, Reaction, Source, Stream, Watcher};
+use trace::{Event, EventKind, Reaction, Source, Stream, Watcher};
 
 /// This process as a host, once it is connected to the test's process.
 static THIS_HOST: OnceLock<Host> = OnceLock::new();
@@ -178,7 +178,14 @@ struct EventForwarder(Host);
 
 impl Watcher for EventForwarder {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
-        self.0.test.note(EVENT_NOTE, &event.what.to_json());
+        let (name, body) = match &event.what {
+            EventKind::Saved { server, state_bytes, snapshot_bytes } => {
+                (SAVED_NOTE, labgob::encode(&(server, state_bytes, snapshot_bytes)))
+            }
+            EventKind::Sharded { server, did } => (SHARDED_NOTE, labgob::encode(&(server, did))),
+            other => unreachable!("only the test's process records {other:?}"),
+        };
+        self.0.test.note(name, &body);
         None
     }
 }

@@ -2,7 +2,8 @@
 
 use super::host::level;
 use super::{
-    Assignment, EVENT_NOTE, FAILURE_NOTE, KIT_HANDLERS, LOG_NOTE, Ready, STUDENT_HANDLERS, disk_of,
+    Assignment, FAILURE_NOTE, KIT_HANDLERS, LOG_NOTE, Ready, SAVED_NOTE, SHARDED_NOTE,
+    STUDENT_HANDLERS, disk_of,
 };
 use crate::settings::{TestSettings, current};
 use crate::{CheckFailure, failing, failure};
@@ -190,12 +191,15 @@ impl NoteListener for HostListener {
     fn note(&self, name: &str, body: Vec<u8>) {
         let HostState { name: server, killed, stream, .. } = &*self.0;
         match name {
-            EVENT_NOTE => {
-                if let Ok(what) = EventKind::from_json(&body) {
-                    if let EventKind::Saved { state_bytes, snapshot_bytes, .. } = &what {
-                        *self.0.saved_bytes.lock() = (*state_bytes, *snapshot_bytes);
-                    }
-                    stream.record(what);
+            SAVED_NOTE => {
+                if let Ok((server, state_bytes, snapshot_bytes)) = labgob::decode(&body) {
+                    *self.0.saved_bytes.lock() = (state_bytes, snapshot_bytes);
+                    stream.record(EventKind::Saved { server, state_bytes, snapshot_bytes });
+                }
+            }
+            SHARDED_NOTE => {
+                if let Ok((server, did)) = labgob::decode(&body) {
+                    stream.record(EventKind::Sharded { server, did });
                 }
             }
             LOG_NOTE => {

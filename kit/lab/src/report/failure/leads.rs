@@ -5,7 +5,7 @@ use crate::report::findings::KeptRun;
 use course::{CauseId, CauseKind, sorted};
 use explain::{Finding, Kind};
 use trace::file::Trace;
-use trace::paths::{Anchor, Lead};
+use trace::paths::{Anchor, EventMark, Lead};
 use trace::states::Record;
 use trace::{Event, EventKind, Incarnation, Party};
 
@@ -159,7 +159,7 @@ fn of_event(trace: &Trace, event: &Event) -> Lead {
         return of_thread(thread, server_of(thread), at);
     }
     Lead {
-        anchor: Anchor::Event(event.what.clone()),
+        anchor: Anchor::Event(EventMark::of(&event.what)),
         at,
         period: (from - slack, until + slack),
         server: event.what.server().map(|server| trace.header.server_name(server)),
