@@ -39,7 +39,7 @@ pub use originals::{Originals, hash};
 pub use scan::Scope;
 pub use solution::check;
 pub use statics::{statics, with_proofs_for_statics};
-pub use tasks::{Task, tasks_in, with_lines_at_task, without_comments};
+pub use tasks::{Task, may_lead_to_task, tasks_in, with_lines_at_task, without_comments};
 pub use tokens::{Unreadable, tokens};
 
 use std::path::PathBuf;

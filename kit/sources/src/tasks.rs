@@ -40,6 +40,12 @@ struct Surroundings {
     rest: Vec<TokenTree>,
 }
 
+/// Whether a source may have a task, or may name a file outside its crate that has one. This is much
+/// faster than finding its tokens.
+pub fn may_lead_to_task(text: &str) -> bool {
+    [MACRO, COMMENT, "[path", "include!"].iter().any(|mark| text.contains(mark))
+}
+
 /// If the tokens are unknown, whatever looks like a task counts. So a file that is being edited
 /// never seems to be done.
 pub fn tasks_in(file: &Path, text: &str, tokens: &Result<TokenStream, Unreadable>) -> Vec<Task> {

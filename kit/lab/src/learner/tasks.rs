@@ -1,8 +1,8 @@
 //! The open tasks in the files that the student's crates compile.
 
-use crate::learner::own_code::save_times;
+use crate::learner::own_code::{save_times, sources};
 use course::student_crates;
-use sources::{Scope, library, tasks_in};
+use sources::{Scope, library, may_lead_to_task, tasks_in};
 use std::cell::RefCell;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -30,9 +30,12 @@ pub(crate) fn open(workspace: &Path) -> Vec<Task> {
 
 fn find(workspace: &Path) -> Vec<Task> {
     let mut tasks = Vec::new();
-    for (file, source) in
-        student_crates().iter().flat_map(|name| library(workspace, name, Scope::All))
-    {
+    let may_have_tasks = |name: &&&str| {
+        let mut texts = sources(&workspace.join(name).join("src")).into_iter().flat_map(fs::read);
+        texts.any(|text| may_lead_to_task(&String::from_utf8_lossy(&text)))
+    };
+    let crates = student_crates().iter().filter(may_have_tasks);
+    for (file, source) in crates.flat_map(|name| library(workspace, name, Scope::All)) {
         let file = labos::files::with_slashes(&workspace.join(file));
         tasks.extend(tasks_in(&file, &source.text, &source.tokens));
     }
