@@ -206,7 +206,7 @@ impl<'t> Test<'t> {
             text += "\n";
         }
         console.print(&std::mem::take(&mut text));
-        if results.has_many_seeds() {
+        if results.has_many_seeds() && reached::has_enough_passes(results) {
             let reached = reached::never_reached(results, &ReferenceCoverage::load());
             if !reached.is_empty() {
                 text += &format!("{reached}\n");

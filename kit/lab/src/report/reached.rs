@@ -38,6 +38,11 @@ fn by_part<'c>(
     parts.filter_map(|(part, tests)| Some((part, reached(tests)?))).collect()
 }
 
+/// With fewer passes, nothing is reported, so the reference's table need not be read.
+pub(crate) fn has_enough_passes(results: &Results) -> bool {
+    results.tests.iter().map(count_passed_runs).sum::<usize>() as f64 >= MIN_EXPECTED_TO_WARN
+}
+
 /// Names the situations that a part never reached. Only the JSON results count the others.
 pub(crate) fn never_reached(results: &Results, reference: &ReferenceCoverage) -> String {
     let parts = by_part(results, reference);
