@@ -257,6 +257,41 @@ fn a_source_that_is_deleted_during_a_build_is_missed_by_the_next_one() {
     lab(&bench, &tree, &deletes).exits(3);
 }
 
+#[test]
+fn a_folder_that_is_replaced_during_a_build_is_compiled_by_the_next_one() {
+    let bench = Bench::new("replaced-meanwhile");
+    let tree = tree(&bench, "tree", "first");
+    fs::create_dir_all(bench.file("shared/debug")).unwrap();
+    write(&tree.join("spare/lib.rs"), "pub const WORD: &str = \"spare\";");
+    lab(&bench, &tree, &[]).says("<first>");
+    write_word(&tree, "second");
+    let swap = "[ -d spare ] && mv raft/src gone && mv spare raft/src";
+    let wrapper = format!("case \"$*\" in *'name linear '*) {swap};; esac\nexec \"$@\"");
+    let wrapper = program(&bench, &wrapper);
+    let swaps = [("RUSTC_WRAPPER", wrapper.to_str().unwrap())];
+    lab(&bench, &tree, &swaps).says("<second>");
+    lab(&bench, &tree, &swaps).says("<spare>");
+}
+
+#[test]
+fn cargo_is_asked_again_after_an_update_of_rust() {
+    let bench = Bench::new("updated-rust");
+    let tree = tree(&bench, "tree", "");
+    fs::create_dir_all(bench.file("shared/debug")).unwrap();
+    write(&tree.join("raft/src/lib.rs"), "pub const WORD: &str = \"word\";\nfn idle() {}");
+    // This compiler is never started, because the real one comes first.
+    let compiler = bench.file("bin/rustc");
+    write(&compiler, "old");
+    let path = format!("{}:{}", std::env::var("PATH").unwrap(), bench.file("bin").display());
+    let starts_cargo =
+        || lab(&bench, &tree, &[("PATH", &path)]).says("<word>").stderr.contains("never used");
+    assert!(starts_cargo());
+    starts_cargo();
+    assert!(!starts_cargo());
+    write(&compiler, "newer");
+    assert!(starts_cargo());
+}
+
 fn program(bench: &Bench, script: &str) -> PathBuf {
     let text = bench.file("script");
     write(&text, &format!("#!/bin/sh\n{script}\n"));
