@@ -6,12 +6,12 @@ mod commands;
 use crate::check::programs::{cargo, run};
 use crate::cli::Arguments;
 use checks::tree::root;
-use course::{Course, Result, about};
+use course::{Result, about};
 use staff::work_tree::target_directory;
 use std::path;
 use std::process::Command;
 
-pub fn bench(course: &Course, arguments: &Arguments) -> Result<String> {
+pub fn bench(arguments: &Arguments) -> Result<String> {
     let mut bench = cargo(&["bench", "--package=checks", "--features=simulators"]);
     for (name, folder) in [("COURSE", &arguments.go_kit), ("HISTORIES", &arguments.histories)] {
         if let Some(folder) = folder {
@@ -22,6 +22,6 @@ pub fn bench(course: &Course, arguments: &Arguments) -> Result<String> {
     run(&mut cargo(&["build", "--release", "--quiet", "--package=raftlab"]))?;
     let mut cluster = Command::new(target_directory().join("release/raftlab-cluster"));
     run(cluster.args(["--data=target/cluster-bench", "--bench"]).current_dir(root()))?;
-    commands::measure(course)?;
+    commands::measure()?;
     Ok(String::from("docs/measurements.md explains these figures."))
 }

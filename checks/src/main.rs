@@ -53,7 +53,7 @@ fn run_command_line() -> Result<String> {
     let passed = match arguments.command {
         Command::Help => return Ok(cli::HELP.to_owned()),
         Command::ListChecks => return Ok(check::steps::list()),
-        Command::Bench => return bench::bench(&course, &arguments),
+        Command::Bench => return bench::bench(&arguments),
         Command::Check | Command::CheckAll | Command::Sweep => {
             check::check(&course, &arguments, &words)?
         }

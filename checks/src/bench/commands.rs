@@ -1,10 +1,14 @@
-//! The CPU time of commands that have nothing to build, and the time until they catch a bug.
+//! How long students wait: for a first build, for a command that has nothing to build, and until a
+//! bug is caught. The commands run in a clean clone of the last commit.
 
-use crate::places;
-use course::{Course, Result};
-use staff::work_tree::WorkTree;
-use staff::zoo::patch::{Kind, Zoo};
-use std::process::Stdio;
+use crate::check::programs::{empty_folder, run};
+use checks::tree::root;
+use course::{Make, Result, about};
+use staff::zoo::firing::COUNTER_SOURCE;
+use std::fs;
+use std::path::Path;
+use std::process::{Command, Stdio};
+use std::time::Instant;
 use wait4::Wait4;
 
 /// Classic mistakes from all four parts of Raft.
@@ -25,32 +29,77 @@ const BUGS: [&str; 12] = [
 
 const SEARCH: &str = "sim-2 FIRST=1 REPORTS=0";
 
-pub(super) fn measure(course: &Course) -> Result<()> {
-    let zoo = Zoo::read(course)?;
-    let planter = places::planter(course)?;
-    let mut logarithms = 0.0;
-    for name in BUGS {
-        let bug = zoo.find(Kind::Bug, name).ok_or_else(|| format!("the zoo lacks {name}"))?;
-        let tree = planter.make(&planter.tree(&zoo.stack(bug, None))?)?;
-        logarithms += cpu_seconds(&tree, SEARCH)?.ln();
+/// Its time includes the shrinking and the report.
+const HUNT: &str = "hunt-2D SEED=0 OPTIMIZED=1";
+
+const SMALL_AND_LARGE: [&str; 8] = [
+    "list",
+    "next",
+    "test TEST=basic_agree_2b MODE=sim SEED=0",
+    "sim-2 SEEDS=20",
+    "test-3A MODE=sim SEED=0 ADVICE=0",
+    "test-3A MODE=sim SEED=0 ADVICE=0 OPTIMIZED=0",
+    "replay TEST=reliable_churn_2c SEED=0",
+    "picture TEST=reliable_churn_2c SEED=0",
+];
+
+pub(super) fn measure() -> Result<()> {
+    println!("{:<64}{:>8}{:>8}", "", "wall s", "CPU s");
+    let folder = empty_folder("bench-of-commands")?;
+    let [tree, buggy] = ["clone", "buggy"].map(|name| folder.join(name));
+    for clone in [&tree, &buggy] {
+        run(Command::new("git").args(["clone", "--quiet"]).args([root(), clone]))?;
     }
-    row(&format!("{SEARCH}, geometric mean"), (logarithms / BUGS.len() as f64).exp());
-    let tree = planter.make(&planter.tree(&[])?)?;
-    for command in ["list", "next", "test TEST=basic_agree_2b MODE=sim SEED=0"] {
-        row(command, cpu_seconds(&tree, command)?);
+    row("the first verdict", seconds(&tree, "test-2A")?);
+    plant(&buggy, BUGS[0])?;
+    row("the first diagnosis", seconds(&buggy, "test-2A")?);
+    row("a new workspace", seconds(&tree, "learn DIR=../workspace")?);
+    let workspace = folder.join("workspace");
+    row("its first step", seconds(&workspace, "next")?);
+    row("its optimized build", seconds(&workspace, "sim-2A OPTIMIZED=1 SEEDS=1 REPORTS=0")?);
+    for command in SMALL_AND_LARGE {
+        row(&format!("make {command}"), seconds_when_built(&tree, command)?);
+    }
+    for (command, bugs) in [(SEARCH, &BUGS[..]), (HUNT, &BUGS[BUGS.len() - 3..])] {
+        let mut means = [1.0; 2];
+        for bug in bugs {
+            plant(&tree, bug)?;
+            let times = seconds_when_built(&tree, command)?;
+            means = [0, 1].map(|it| means[it] * times[it].powf(1.0 / bugs.len() as f64));
+        }
+        row(&format!("make {command}, geometric mean"), means);
     }
     Ok(())
 }
 
-fn row(command: &str, seconds: f64) {
-    println!("make {command:<47} {seconds:>10.2} CPU s");
+/// Replaces the bug that a clone has.
+fn plant(tree: &Path, bug: &str) -> Result<()> {
+    let patch = format!("staff/zoo/bugs/{bug}.patch");
+    for words in [["checkout", "raft"], ["apply", &patch]] {
+        run(Command::new("git").current_dir(tree).args(words))?;
+    }
+    let library = tree.join("raft/src/lib.rs");
+    let text = fs::read_to_string(&library).map_err(about(&library))?;
+    let text = format!("{text}mod planted {{\n{COUNTER_SOURCE}}}\n");
+    Ok(fs::write(&library, text).map_err(about(&library))?)
 }
 
-/// Runs make twice, and measures the second time, because the first one builds.
-fn cpu_seconds(tree: &WorkTree, arguments: &str) -> Result<f64> {
-    let mut make = tree.command("make");
+fn row(what: &str, [wall, cpu]: [f64; 2]) {
+    println!("{what:<64}{wall:>8.2}{cpu:>8.2}");
+}
+
+fn seconds_when_built(tree: &Path, arguments: &str) -> Result<[f64; 2]> {
+    seconds(tree, arguments)?;
+    seconds(tree, arguments)
+}
+
+/// Returns the wall time and the CPU time of make.
+fn seconds(tree: &Path, arguments: &str) -> Result<[f64; 2]> {
+    let mut make = Command::new("make");
+    Make::clear(&mut make);
+    make.current_dir(tree).env_remove("CARGO_TARGET_DIR").env_remove("DISPLAY");
     make.args(arguments.split(' ')).stdout(Stdio::null()).stderr(Stdio::null());
-    make.status()?;
+    let began = Instant::now();
     let used = make.spawn()?.wait4()?.rusage;
-    Ok((used.utime + used.stime).as_secs_f64())
+    Ok([began.elapsed(), used.utime + used.stime].map(|time| time.as_secs_f64()))
 }

@@ -14,7 +14,7 @@ const COUNTER_CALL: &str = "crate::planted::fired(";
 
 /// The module that counts. It writes to a file, because a process may end at any moment. It opens
 /// the file each time, because a lock would be a wait that the simulation does not see.
-const COUNTER_SOURCE: &str = r#"//! Counts how often the planted bug took effect.
+pub const COUNTER_SOURCE: &str = r#"//! Counts how often the planted bug took effect.
 
 // The atomics of the labs' `std` are scheduling points, which would change the run.
 use core::sync::atomic::{AtomicU64, Ordering};
