@@ -97,11 +97,6 @@ impl<S: Clone> ServerRegistry<S> {
         self.servers[server].incarnation
     }
 
-    pub fn present(&self, server: usize) -> Option<Incarnation> {
-        let number = self.incarnation(server);
-        self.is_up(server).then_some(Incarnation { server, number })
-    }
-
     /// Ends the server's present incarnation: nothing that it reports or does later counts. Returns
     /// the server's handle, if it was up.
     #[must_use = "the server must be killed"]

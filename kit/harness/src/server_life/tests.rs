@@ -15,7 +15,7 @@ fn life() -> Life {
     stream.keep(10);
     let recorded = Arc::new(AtomicUsize::new(0));
     let (events, then) = (stream.clone(), recorded.clone());
-    let life = ServerLife::begin(SERVER, stream.clone(), move || {
+    let life = ServerLife::begin(SERVER, 0..usize::MAX, stream.clone(), move || {
         then.fetch_add(events.recent().unwrap().len(), Ordering::SeqCst);
     });
     (life, stream, recorded)

@@ -94,8 +94,7 @@ impl ServerGroup {
         // Weak, because the disk also refers to the life.
         let weak_disk = Arc::downgrade(&disk);
         let cut_off_disk = move || weak_disk.upgrade().iter().for_each(|disk| disk.cut_off());
-        let life =
-            ServerLife::begin_in_group(incarnation, self.numbers_in_events(), stream, cut_off_disk);
+        let life = ServerLife::begin(incarnation, self.numbers_in_events(), stream, cut_off_disk);
         let saving_life = life.clone();
         disk.after_each_save(move |before, after| saving_life.saved(before, after));
         if slot.life.is_some() {
