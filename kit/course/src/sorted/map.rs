@@ -60,10 +60,6 @@ impl<K, V> SortedMap<K, V> {
         self.0.last().map(|(key, value)| (key, value))
     }
 
-    pub fn pop_first(&mut self) -> Option<(K, V)> {
-        (!self.0.is_empty()).then(|| self.0.remove(0))
-    }
-
     pub fn retain(&mut self, mut is_kept: impl FnMut(&K, &mut V) -> bool) {
         self.0.retain_mut(|(key, value)| is_kept(key, value));
     }

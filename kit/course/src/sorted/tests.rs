@@ -36,7 +36,6 @@ proptest! {
         }
         assert!(ours.range(keys).eq(theirs.iter().filter(|(key, _)| keys.contains(key))));
         assert_eq!(ours.last_key_value(), theirs.last_key_value());
-        assert_eq!(ours.pop_first(), theirs.pop_first());
     }
 
     #[test]
