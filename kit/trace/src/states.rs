@@ -185,6 +185,18 @@ impl Digest {
     }
 }
 
+impl Variable {
+    /// Returns the variable with peer 0, so that those of all peers are equal.
+    #[must_use]
+    pub fn for_any_peer(self) -> Variable {
+        match self {
+            Variable::Match(_) => Variable::Match(0),
+            Variable::Next(_) => Variable::Next(0),
+            other => other,
+        }
+    }
+}
+
 impl State {
     /// Returns the variables that differ in `after`. A leader that steps down loses its nextIndex
     /// and matchIndex, which is no change of theirs.

@@ -51,11 +51,7 @@ impl<'t> Views<'t> {
             Record::Step(step) | Record::Unfinished(step) => step.state.as_ref(),
             _ => None,
         });
-        let for_any_peer = |variable| match variable {
-            Variable::Match(_) => Variable::Match(0),
-            Variable::Next(_) => Variable::Next(0),
-            other => other,
-        };
+        let changes = states.flat_map(|state| unset.changes(state));
         let crashes = trace.events.iter().filter_map(|event| match event.what {
             EventKind::Crashed { server } => Some((server, event.number)),
             _ => None,
@@ -65,7 +61,7 @@ impl<'t> Views<'t> {
             notes,
             records,
             latest: vec![None; trace.header.servers],
-            provided: states.flat_map(|state| unset.changes(state)).map(for_any_peer).collect(),
+            provided: changes.map(Variable::for_any_peer).collect(),
             crashes: crashes.collect(),
             changed: SortedSet::new(),
         }

@@ -126,8 +126,8 @@ impl StepNotes for Notes {
         let likeness = Likeness {
             places: step.places.clone(),
             message: event.and_then(|event| Some(event.what.call()?.fact.as_ref()?.kind())),
-            variable: for_any_peer(variable),
-            changes: before.changes(after).into_iter().map(for_any_peer).collect(),
+            variable: variable.for_any_peer(),
+            changes: before.changes(after).into_iter().map(Variable::for_any_peer).collect(),
             role: after.role as u8,
             resets: [
                 after.log.last() < before.log.last(),
@@ -136,13 +136,5 @@ impl StepNotes for Notes {
             ],
         };
         self.known.borrow_mut().entry(likeness).or_insert_with(search).clone()
-    }
-}
-
-fn for_any_peer(variable: Variable) -> Variable {
-    match variable {
-        Variable::Match(_) => Variable::Match(0),
-        Variable::Next(_) => Variable::Next(0),
-        other => other,
     }
 }
