@@ -80,7 +80,7 @@ pub(crate) fn has_extension(path: &Path, extension: &str) -> bool {
     path.extension().is_some_and(|own| own == extension)
 }
 
-pub(crate) fn in_student_crate(path: &Path) -> bool {
+pub fn in_student_crate(path: &Path) -> bool {
     student_crates().iter().any(|name| path.starts_with(name))
 }
 
@@ -110,7 +110,7 @@ pub(crate) fn link_before(root: &Path, path: &Path) -> Option<PathBuf> {
 }
 
 /// Writes a file, and creates the folders that contain it.
-pub(crate) fn write_file(file: &Path, text: &[u8]) -> Result<()> {
+pub fn write_file(file: &Path, text: impl AsRef<[u8]>) -> Result<()> {
     let written = fs::create_dir_all(file.with_file_name("")).and_then(|()| fs::write(file, text));
     written.map_err(about(file))
 }

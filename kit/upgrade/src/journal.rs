@@ -76,7 +76,7 @@ fn stage(plan: &Plan) -> Result<()> {
     }
     let journal = Journal { entries, copies: unused_folder(root), report: plan.report() };
     let unfinished = stage.join("journal.unfinished");
-    write_file(&unfinished, &serde_json::to_vec(&journal).map_err(about(&unfinished))?)?;
+    write_file(&unfinished, serde_json::to_vec(&journal).map_err(about(&unfinished))?)?;
     move_file(&unfinished, &stage.join(JOURNAL)).map_err(about(&unfinished))
 }
 
@@ -114,7 +114,7 @@ fn carry_out(root: &Path, journal: Journal) -> Result<String> {
         }
         if let Some(text) = read(&file)?.filter(|text| Some(hash(text)) != old_hash) {
             let copy = root.join(unused_folder(root)).join(&path);
-            write_file(&copy, &text)?;
+            write_file(&copy, text)?;
             let name = path.display();
             let place = copy.display();
             report += &format!("\nYou changed {name} during the upgrade. Your text is in {place}.");

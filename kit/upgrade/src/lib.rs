@@ -31,6 +31,7 @@ mod step_tests;
 mod trial;
 mod vendor;
 
+pub use files::{in_student_crate, write_file};
 pub use handout::Handout;
 pub use old_tree::OldTree;
 pub use own_packages::inherited_dependencies;

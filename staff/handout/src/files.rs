@@ -7,6 +7,8 @@ use std::io::{self, Write};
 use std::path::{Component, Path, PathBuf};
 use std::process;
 
+pub use upgrade::write_file;
+
 /// Returns the root of this tree, which contains the reference.
 pub fn root() -> PathBuf {
     course::root().to_owned()
@@ -36,13 +38,6 @@ pub fn files_below(
 
 pub fn read_text(file: &Path) -> Result<String> {
     fs::read_to_string(file).map_err(about(file))
-}
-
-/// Writes a file, and creates the folders that contain it.
-pub fn write_file(file: &Path, text: impl AsRef<[u8]>) -> Result<()> {
-    fs::create_dir_all(file.with_file_name(""))
-        .and_then(|()| fs::write(file, text))
-        .map_err(about(file))
 }
 
 /// Writes a file in one step, so that a full disk leaves the old text whole. If the file is a link,

@@ -18,6 +18,8 @@ use std::mem;
 use std::path::{Path, PathBuf};
 use upgrade::Vendor;
 
+pub use upgrade::in_student_crate;
+
 /// The paths that are not handed out. Marked code, the kit's own tests and hidden files are
 /// left out as well.
 const LEFT_OUT: [&str; 16] = [
@@ -78,10 +80,6 @@ fn is_left_out(path: &Path) -> bool {
         || (is_hidden && !HANDED_OUT_DOTFILES.iter().any(|name| path == Path::new(name)))
         || (path.parent() == Some(Path::new(".vscode")) && name != "tasks.json")
         || path.ends_with("target")
-}
-
-pub fn in_student_crate(path: &Path) -> bool {
-    student_crates().iter().any(|name| path.starts_with(name))
 }
 
 /// Whether a path is a source of a student's crate, which may contain marks.
