@@ -2,7 +2,7 @@
 
 #![forbid(unsafe_code)]
 
-use checks::tree::{sources, sources_in};
+use checks::tree::{sources, sources_in, write_file};
 use course::Course;
 use handout::Order;
 use std::fs;
@@ -33,9 +33,7 @@ fn a_clone_with_autocrlf_has_lf_in_makefiles_scripts_and_patches() {
     // The tree may come from an archive, and its last commit may lack the changes under test.
     let tree = folder.path().join("tree");
     for source in sources() {
-        let file = tree.join(source.path);
-        fs::create_dir_all(file.parent().expect("a file is in a folder")).expect("writable");
-        fs::write(file, source.text).expect("writable");
+        write_file(&tree.join(source.path), source.text).expect("writable");
     }
     git(&tree, &["init"]);
     git(&tree, &["add", "--all"]);

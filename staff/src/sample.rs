@@ -1,8 +1,8 @@
 //! Samples for the unit tests: a small course, and folders. The tests of `checks` use them too.
 
 use course::Course;
+use handout::files::write_file;
 use serde_json::json;
-use std::fs;
 use std::path::{Path, PathBuf};
 use tempfile::TempDir;
 
@@ -32,9 +32,7 @@ impl Folder {
     }
 
     pub(crate) fn write(&self, path: impl AsRef<Path>, text: impl AsRef<[u8]>) {
-        let path = self.at(path);
-        fs::create_dir_all(path.parent().expect("a file is in a folder")).expect("writable");
-        fs::write(path, text).expect("writable");
+        write_file(&self.at(path), text).expect("writable");
     }
 
     pub(crate) fn at(&self, path: impl AsRef<Path>) -> PathBuf {

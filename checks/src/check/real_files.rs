@@ -6,7 +6,8 @@ mod session;
 use super::CheckRun;
 use super::programs::{cannot_start, empty_folder, expect, quoted, run};
 use crate::places;
-use course::{Course, Error, Result, about, root};
+use checks::tree::write_file;
+use course::{Course, Error, Result, root};
 use handout::through::{Style, Through};
 use handout::tree::tree;
 use session::Session;
@@ -46,9 +47,7 @@ pub fn run_jobs(_: &CheckRun) -> Result<()> {
 fn run_on_odd_files(place: &WorkTree) -> Result<()> {
     let folder = &empty_folder("real-files")?;
     for (name, bytes) in TEXTS.into_iter().chain([("picture.png", &b"\x89PNG\0"[..])]) {
-        let file = folder.join(name);
-        fs::create_dir_all(file.with_file_name("")).map_err(about(&file))?;
-        fs::write(&file, bytes).map_err(about(&file))?;
+        write_file(&folder.join(name), bytes)?;
     }
     let job = |inputs: &[&str], out| job(place, folder, inputs, out);
     let texts = TEXTS.map(|(name, _)| name);

@@ -97,11 +97,8 @@ pub fn write(directory: &Path, tree: &Tree) -> Result<()> {
     let workspace = root();
     for (path, text) in tree {
         let file = directory.join(path);
-        let parent = file.parent().expect("a file is in a directory");
-        fs::create_dir_all(parent)
-            .and_then(|()| fs::write(&file, text))
-            .and_then(|()| copy_executable_bit(&workspace.join(path), &file))
-            .map_err(about(&file))?;
+        write_file(&file, text)?;
+        copy_executable_bit(&workspace.join(path), &file).map_err(about(&file))?;
     }
     Ok(())
 }
