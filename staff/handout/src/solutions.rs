@@ -8,7 +8,7 @@ mod stored;
 
 use crate::files::{read_text, root};
 use crate::paste::paste_answer;
-use crate::through::Through;
+use crate::through::{Through, parts_of};
 use crate::{editions, tree};
 use course::{
     Answer, Course, Edition, Part, Piece, Result, Solutions, SolvedCrate, about, edition,
@@ -37,7 +37,7 @@ pub fn answers(course: &Course, marked: &Sources) -> Result<Vec<Answer>> {
     let stages = Through::all(course);
     let skeleton = sources(marked, &stages[0])?;
     let mut answers = Vec::new();
-    let parts = course.parts.iter().filter(|part| !part.is_beyond());
+    let parts = parts_of(course);
     for (part, through) in parts.zip(&stages[1..]) {
         let reference = sources(marked, through)?;
         for step in 1..=part.steps().len() {
@@ -62,7 +62,7 @@ fn solved_crates(
     mut sources: Sources,
     answers: &[Answer],
 ) -> Result<Vec<SolvedCrate>> {
-    let parts: Vec<&Part> = course.parts.iter().filter(|part| !part.is_beyond()).collect();
+    let parts: Vec<&Part> = parts_of(course).collect();
     let of_part =
         |part: &Part| answers.iter().filter(|it| it.part == part.name).collect::<Vec<_>>();
     let mut crates: Vec<SolvedCrate> = Vec::new();

@@ -93,7 +93,7 @@ impl Through {
     }
 }
 
-fn parts_of(course: &Course) -> impl Iterator<Item = &Part> {
+pub(crate) fn parts_of(course: &Course) -> impl Iterator<Item = &Part> {
     course.parts.iter().filter(|part| !part.is_beyond())
 }
 

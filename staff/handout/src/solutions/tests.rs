@@ -9,10 +9,6 @@ use std::collections::BTreeSet;
 
 const MOST_LINES: usize = 100;
 
-fn parts(course: &Course) -> impl Iterator<Item = &Part> {
-    course.parts.iter().filter(|part| !part.is_beyond())
-}
-
 fn open_tasks(sources: &Sources) -> Vec<Task> {
     let in_file =
         |(file, text): (&PathBuf, &String)| tasks_in(file, text, &tokens(text.as_bytes()));
@@ -23,7 +19,7 @@ fn open_tasks(sources: &Sources) -> Vec<Task> {
 fn the_steps_list_exactly_the_places_of_the_tasks() {
     let course = Course::load();
     let open = open_tasks(&handed_out(&Through::nothing(&course)).expect("a handout"));
-    for part in parts(&course) {
+    for part in parts_of(&course) {
         let steps = part.steps();
         let listed: BTreeSet<&String> = steps.iter().flat_map(|step| &step.tasks).collect();
         let mut found = BTreeSet::new();
@@ -40,7 +36,7 @@ fn each_step_has_a_short_answer_that_closes_its_tasks_and_no_others() {
     let course = Course::load();
     let answers = of(&course).expect("the answers are readable").answers;
     let mut sources = handed_out(&Through::nothing(&course)).expect("a handout");
-    for part in parts(&course) {
+    for part in parts_of(&course) {
         let steps = part.steps();
         for step in 1..=steps.len() {
             let name = format!("{}, step {step}", part.name);
@@ -85,7 +81,7 @@ fn unit_tests_of(part: &Part, sources: &Sources) -> String {
 fn each_file_is_the_answer_to_a_step() {
     let mut files = files_below(&root().join(FOLDER), Path::is_dir, |_| false).expect("readable");
     for edition in editions::all().expect("valid tables") {
-        for part in parts(&edition.course) {
+        for part in parts_of(&edition.course) {
             let steps = part.step_rows.iter().flatten();
             for file in steps.map(|step| file_in(edition, part, step.number)) {
                 files.retain(|other| *other != file);
