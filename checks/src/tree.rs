@@ -30,6 +30,11 @@ impl Source {
         self.path.extension().is_some_and(|found| found == extension)
     }
 
+    pub fn is_page_of_part(&self) -> bool {
+        let name = self.path.file_name().unwrap_or_default().to_string_lossy();
+        self.is("md") && name.starts_with(char::is_numeric)
+    }
+
     /// Returns the lines of a page outside of code blocks and long comments, with their numbers.
     pub fn text_lines(&self) -> impl Iterator<Item = (usize, &str)> {
         let mut fenced = false;

@@ -4,9 +4,10 @@
 use super::CheckRun;
 use super::learner_tree::{LearnerTree, Stop, edition_named, parts_of};
 use super::learners::{after_step, patched};
+use super::second_look::require;
 use crate::tested_part::TestedPart;
 use checks::tree::{read_text, root};
-use course::{Edition, Error, Part, Result, about};
+use course::{Edition, Part, Result, about};
 use handout::solutions::Sources;
 use std::path::Path;
 
@@ -166,8 +167,4 @@ fn parts_before_page(edition: &Edition) -> impl Iterator<Item = &Part> {
 fn after_part(before: Sources, part: &Part) -> Result<Sources> {
     let mut steps = 1..=part.steps().len();
     steps.try_fold(before, |sources, step| after_step(&sources, LEARNER, part, step))
-}
-
-fn require(holds: bool, claim: &str, output: &str) -> Result<()> {
-    if holds { Ok(()) } else { Err(Error::found(format!("expected that {claim}:\n{output}"))) }
 }

@@ -169,7 +169,7 @@ fn an_untyped_command_is_found_in_either_language() {
 #[test]
 fn each_part_says_how_to_save_and_to_undo() {
     let mut findings = Vec::new();
-    for page in sources().iter().filter(|source| is_page_of_part(source)) {
+    for page in sources().iter().filter(|source| source.is_page_of_part()) {
         let is_chinese = page.path.iter().any(|name| name == "zh");
         let anchors = match is_chinese {
             true => ["提交你的工作", "撤销实验"],
@@ -181,9 +181,4 @@ fn each_part_says_how_to_save_and_to_undo() {
         findings.extend(missing.map(|it| page.finding(1, format!("\"Break it\" lacks {it}"))));
     }
     assert_tidy(findings);
-}
-
-fn is_page_of_part(source: &Source) -> bool {
-    let name = source.path.file_name().unwrap_or_default().to_string_lossy();
-    source.is("md") && name.starts_with(char::is_numeric)
 }

@@ -9,15 +9,10 @@ const SECTIONS: [&str; 8] =
 #[test]
 fn each_part_has_a_drawing_an_example_experiments_and_questions() {
     let sources = sources();
-    let pages = Vec::from_iter(sources.iter().filter(|source| is_page_of_part(source)));
+    let pages = Vec::from_iter(sources.iter().filter(|source| source.is_page_of_part()));
     assert!(!pages.is_empty());
     let finding = |page: &&Source| Some(page.finding(1, fault_in(&page.text)?));
     assert_tidy(pages.iter().filter_map(finding).collect());
-}
-
-fn is_page_of_part(source: &Source) -> bool {
-    let name = source.path.file_name().unwrap_or_default().to_string_lossy();
-    source.is("md") && name.starts_with(char::is_numeric)
 }
 
 fn fault_in(page: &str) -> Option<String> {
