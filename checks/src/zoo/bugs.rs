@@ -4,7 +4,7 @@
 use super::hunt;
 use super::page::{self, Row};
 use super::plan::{Plan, ZooStep, real_tests, seed_counts};
-use super::record::{Detections, Record, Stage, Suite, write_atomically};
+use super::record::{Detections, Record, Stage, Suite};
 use super::run::{Specimen, ZooRunner, kept, run};
 use super::selftest::judge;
 use crate::cli::Arguments;
@@ -71,10 +71,7 @@ fn write_pages(runner: &ZooRunner, rows: &[Row]) -> Result<()> {
         if rows.len() < all.iter().filter(|specimen| specimen.patch.lab == *lab).count() {
             continue;
         }
-        let path = page::path(lab);
-        let text = page::page(runner.course, lab, rows);
-        write_atomically(&root().join(&path), text.as_bytes()).map_err(about(&path))?;
-        println!("wrote {}", path.display());
+        page::write_page(&page::path(lab), &page::page(runner.course, lab, rows))?;
     }
     Ok(())
 }

@@ -16,11 +16,9 @@ mod values;
 pub use corpus::{RUN_FOLDER, SOURCES_FOLDER};
 pub use score::explanation_of;
 
-use super::page::in_results;
-use super::record::write_atomically;
+use super::page::{in_results, write_page};
 use super::run::{Specimen, ZooRunner, kept};
 use crate::cli::Arguments;
-use checks::tree::root;
 use course::{Error, Result, about};
 use owners::Comparison;
 use page::Row;
@@ -51,10 +49,7 @@ pub fn explain(runner: &ZooRunner, arguments: &Arguments) -> Result<String> {
     println!("{} sentences about shards were compared with their runs", compared.checked);
     Error::of(&compared.false_sentences)?;
     if is_of_zoo && arguments.names.is_empty() {
-        let text = page::page(&rows);
-        let path = in_results(PAGE);
-        write_atomically(&root().join(&path), text.as_bytes()).map_err(about(&path))?;
-        println!("wrote {}", path.display());
+        write_page(&in_results(PAGE), &page::page(&rows))?;
     }
     let scored = rows.iter().filter(|row| row.score.is_some()).count();
     Ok(format!(

@@ -5,13 +5,12 @@
 mod page;
 
 use super::bugs::TreeUnderTest;
-use super::page::in_results;
+use super::page::{in_results, write_page};
 use super::plan::{has_hunt, next_hunt};
-use super::record::{Record, write_atomically};
+use super::record::Record;
 use super::run::{Specimen, ZooRunner, kept};
 use crate::cli::Arguments;
-use checks::tree::root;
-use course::{Error, Result, about};
+use course::{Error, Result};
 use page::Row;
 use staff::zoo::patch::{Kind, Patch};
 
@@ -28,10 +27,7 @@ pub fn hunt(runner: &ZooRunner, arguments: &Arguments) -> Result<String> {
     }
     if arguments.names.is_empty() {
         let bugs = runner.zoo.of(Kind::Bug).filter(|bug| has_hunt(&bug.lab));
-        let text = page::page(runner.course, &rows, bugs);
-        let path = in_results(PAGE);
-        write_atomically(&root().join(&path), text.as_bytes()).map_err(about(&path))?;
-        println!("wrote {}", path.display());
+        write_page(&in_results(PAGE), &page::page(runner.course, &rows, bugs))?;
     }
     Ok(page::summary(&rows))
 }

@@ -3,9 +3,9 @@
 
 mod summary;
 
-use super::record::{Detections, Record, Suite};
+use super::record::{Detections, Record, Suite, write_atomically};
 use super::run::Specimen;
-use course::{Course, Error, RELEASE, Result};
+use course::{Course, Error, RELEASE, Result, about, root};
 use staff::zoo::patch::Patch;
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
@@ -312,6 +312,13 @@ pub fn path(lab: &str) -> PathBuf {
 /// Returns the path of a file among this edition's generated pages.
 pub fn in_results(name: &str) -> PathBuf {
     course::edition().own(RESULTS_FOLDER).join(name)
+}
+
+/// Writes a page to its path in this tree, and says so.
+pub fn write_page(path: &Path, text: &str) -> Result<()> {
+    write_atomically(&root().join(path), text.as_bytes()).map_err(about(path))?;
+    println!("wrote {}", path.display());
+    Ok(())
 }
 
 /// Reads the columns *by* and *first* of a bug from a page: a test that fails, and its seed.
