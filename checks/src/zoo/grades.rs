@@ -4,7 +4,7 @@
 //! It plays the policy's simulations, and leaves out its one run on real threads.
 
 use super::run::{ZooRunner, run};
-use super::verdicts::{changed_parts, graded_part, held_out_bugs, variations_and_bugs};
+use super::verdicts::{bugs_then_variations, changed_parts, graded_part, held_out_bugs};
 use crate::cli::Arguments;
 use course::{Error, Part, Result};
 use staff::grade::recommended::pieces;
@@ -20,16 +20,9 @@ const DISTANCE_OF_SETS: u64 = 1_000_000_007;
 const SETS: u32 = 5;
 
 pub fn grades(runner: &ZooRunner, arguments: &Arguments) -> Result<String> {
-    let (variations, bugs) = variations_and_bugs(runner, &arguments.names);
-    let mut done = Vec::new();
-    if arguments.names.is_empty() || !bugs.is_empty() {
-        done.push(measure_bugs(runner, &bugs)?);
-    }
-    if arguments.names.is_empty() || !variations.is_empty() {
-        let sets = arguments.seeds.map_or(SETS, NonZeroU32::get);
-        done.push(check_variations(runner, &variations, sets)?);
-    }
-    Ok(done.join(", "))
+    let sets = arguments.seeds.map_or(SETS, NonZeroU32::get);
+    let check = |names: &[String]| check_variations(runner, names, sets);
+    bugs_then_variations(runner, &arguments.names, measure_bugs, check)
 }
 
 fn measure_bugs(runner: &ZooRunner, names: &[String]) -> Result<String> {

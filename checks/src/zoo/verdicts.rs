@@ -17,22 +17,27 @@ const FOR_BUGS: [&str; 1] = ["REPORTS=0"];
 const FOR_VARIATIONS: [&str; 2] = ["REPORTS=0", "SEEDS=5"];
 
 pub fn verdicts(runner: &ZooRunner, arguments: &Arguments) -> Result<String> {
-    let (variations, bugs) = variations_and_bugs(runner, &arguments.names);
-    let mut done = Vec::new();
-    if arguments.names.is_empty() || !bugs.is_empty() {
-        done.push(measure_bugs(runner, &bugs)?);
-    }
-    if arguments.names.is_empty() || !variations.is_empty() {
-        done.push(check_variations(runner, &variations)?);
-    }
-    Ok(done.join(", "))
+    let check = |names: &[String]| check_variations(runner, names);
+    bugs_then_variations(runner, &arguments.names, measure_bugs, check)
 }
 
-pub(super) fn variations_and_bugs(
+/// Measures the named bugs, and checks the named variations. Without names, it does both for all.
+pub(super) fn bugs_then_variations(
     runner: &ZooRunner,
     names: &[String],
-) -> (Vec<String>, Vec<String>) {
-    names.iter().cloned().partition(|name| runner.zoo.find(Kind::Correct, name).is_some())
+    measure: impl FnOnce(&ZooRunner, &[String]) -> Result<String>,
+    check: impl FnOnce(&[String]) -> Result<String>,
+) -> Result<String> {
+    let (variations, bugs): (Vec<String>, Vec<String>) =
+        names.iter().cloned().partition(|name| runner.zoo.find(Kind::Correct, name).is_some());
+    let mut done = Vec::new();
+    if names.is_empty() || !bugs.is_empty() {
+        done.push(measure(runner, &bugs)?);
+    }
+    if names.is_empty() || !variations.is_empty() {
+        done.push(check(&variations)?);
+    }
+    Ok(done.join(", "))
 }
 
 /// The kit was tuned on the bugs with even numbers, so they run only if they are named.
