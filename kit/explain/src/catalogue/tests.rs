@@ -2,8 +2,7 @@
 
 use super::*;
 use crate::sentence;
-use crate::sentence::first_gap;
-use crate::wrong_step::tests::fault_ids;
+use crate::wrong_step::tests::{fault_ids, gaps};
 use course::{CauseId, ClueId, Course};
 use proc_macro2::{TokenStream, TokenTree};
 use std::collections::BTreeSet;
@@ -73,19 +72,11 @@ fn is_id(text: &str) -> bool {
     text.contains('-') && text.split('-').all(is_word)
 }
 
-fn gaps(mut template: &str) -> BTreeSet<String> {
-    let mut names = BTreeSet::new();
-    while let Some((_, name, rest)) = first_gap(template) {
-        names.insert(name.to_owned());
-        template = rest;
-    }
-    names
-}
-
 #[test]
 fn each_sentence_has_a_template_with_its_values_in_both_languages() {
     for (id, names) in Used::in_sources().sentences {
         let words = Catalogue::get().template(&id).unwrap_or_else(|| panic!("no sentence {id}"));
+        let names: BTreeSet<&str> = names.iter().map(String::as_str).collect();
         for language in Language::ALL {
             assert_eq!(gaps(words.text(language)), names, "{id} in {language:?}");
         }

@@ -15,7 +15,7 @@ const CASES: [(&str, &str); 4] = [
     ("restarts.txt", include_str!("../../../transitions/src/restarts.txt")),
 ];
 
-fn gaps(mut template: &str) -> BTreeSet<&str> {
+pub(crate) fn gaps(mut template: &str) -> BTreeSet<&str> {
     let mut names = BTreeSet::new();
     while let Some((_, name, rest)) = first_gap(template) {
         names.insert(name);
