@@ -48,7 +48,7 @@ pub(super) fn measure() -> Result<()> {
     let folder = empty_folder("bench-of-commands")?;
     let [tree, buggy] = ["clone", "buggy"].map(|name| folder.join(name));
     for clone in [&tree, &buggy] {
-        run(Command::new("git").args(["clone", "--quiet"]).args([root(), clone]))?;
+        run(Command::new("git").args(["clone", "--quiet"]).arg(root()).arg(clone))?;
     }
     row("the first verdict", seconds(&tree, "test-2A")?);
     plant(&buggy, BUGS[0])?;
