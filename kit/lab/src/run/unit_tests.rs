@@ -2,7 +2,6 @@
 //! aborts is reported like any other.
 
 mod message;
-mod passes;
 
 pub(crate) use message::StepMessage;
 
@@ -14,7 +13,6 @@ use crate::run::interrupt::Interrupt;
 use crate::run::load::is_machine_busy;
 use course::{Error, KillReason, MAX_SLOWDOWN, ProcessExit, Result, limit_resources};
 use labos::signal::{self, SIGHUP, SIGINT, SIGKILL, SIGTERM};
-use passes::Passes;
 use serde::{Deserialize, Serialize};
 use std::fs;
 use std::process::Command;
@@ -88,7 +86,6 @@ pub(crate) struct UnitTests<'i> {
     /// The program is deleted when this is dropped. `None` if the caller has the files.
     _artifacts: Option<Artifacts>,
     names: Vec<String>,
-    passes: Passes,
     interrupt: &'i Interrupt,
 }
 
@@ -118,7 +115,6 @@ impl<'i> UnitTests<'i> {
     ) -> Result<UnitTests<'i>> {
         let mut tests = UnitTests {
             package: package.to_owned(),
-            passes: Passes::of(&program),
             program,
             _artifacts: None,
             names: Vec::new(),
@@ -143,17 +139,10 @@ impl<'i> UnitTests<'i> {
     pub(crate) fn run(&self, prefix: &str) -> Vec<Option<UnitFailure>> {
         let mut results = Vec::new();
         for test in self.names.iter().filter(|name| name.starts_with(prefix)) {
-            if self.passes.contains(test) {
-                results.push(None);
-                continue;
-            }
             let Ended { has_passed, stop, output } =
                 self.run_program(&["--exact", test, "--nocapture"]);
             if has_passed && output.contains(DOES_NOT_APPLY) {
                 continue;
-            }
-            if has_passed {
-                self.passes.add(test);
             }
             results.push((!has_passed).then(|| UnitFailure {
                 package: self.package.clone(),
