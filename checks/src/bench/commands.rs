@@ -5,11 +5,11 @@ use crate::check::programs::{empty_folder, run};
 use checks::tree::root;
 use course::{Make, Result, about};
 use staff::zoo::firing::COUNTER_SOURCE;
-use std::fs;
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Instant;
-use wait4::Wait4;
+use std::{fs, io};
+use wait4::{ResUse, Wait4};
 
 /// Classic mistakes from all four parts of Raft.
 const BUGS: [&str; 12] = [
@@ -43,6 +43,10 @@ const SMALL_AND_LARGE: [&str; 8] = [
     "picture TEST=reliable_churn_2c SEED=0",
 ];
 
+/// How make's errors must end. A command that breaks down would otherwise seem to be fast.
+const PASSES: Option<&str> = None;
+const FAILS: Option<&str> = Some("Error 1");
+
 pub(super) fn measure() -> Result<()> {
     println!("{:<64}{:>8}{:>8}", "", "wall s", "CPU s");
     let folder = empty_folder("bench-of-commands")?;
@@ -50,21 +54,22 @@ pub(super) fn measure() -> Result<()> {
     for clone in [&tree, &buggy] {
         run(Command::new("git").args(["clone", "--quiet"]).arg(root()).arg(clone))?;
     }
-    row("the first verdict", seconds(&tree, "test-2A")?);
+    row("the first verdict", seconds(&tree, "test-2A", PASSES)?);
     plant(&buggy, BUGS[0])?;
-    row("the first diagnosis", seconds(&buggy, "test-2A")?);
-    row("a new workspace", seconds(&tree, "learn DIR=../workspace")?);
+    row("the first diagnosis", seconds(&buggy, "test-2A", FAILS)?);
+    row("a new workspace", seconds(&tree, "learn DIR=../workspace", PASSES)?);
     let workspace = folder.join("workspace");
-    row("its first step", seconds(&workspace, "next")?);
-    row("its optimized build", seconds(&workspace, "sim-2A OPTIMIZED=1 SEEDS=1 REPORTS=0")?);
+    row("its first step", seconds(&workspace, "next", PASSES)?);
+    let optimized = "sim-2A OPTIMIZED=1 SEEDS=1 REPORTS=0";
+    row("its optimized build", seconds(&workspace, optimized, FAILS)?);
     for command in SMALL_AND_LARGE {
-        row(&format!("make {command}"), seconds_when_built(&tree, command)?);
+        row(&format!("make {command}"), seconds_when_built(&tree, command, PASSES)?);
     }
     for (command, bugs) in [(SEARCH, &BUGS[..]), (HUNT, &BUGS[BUGS.len() - 3..])] {
         let mut means = [1.0; 2];
         for bug in bugs {
             plant(&tree, bug)?;
-            let times = seconds_when_built(&tree, command)?;
+            let times = seconds_when_built(&tree, command, FAILS)?;
             means = [0, 1].map(|it| means[it] * times[it].powf(1.0 / bugs.len() as f64));
         }
         row(&format!("make {command}, geometric mean"), means);
@@ -88,18 +93,25 @@ fn row(what: &str, [wall, cpu]: [f64; 2]) {
     println!("{what:<64}{wall:>8.2}{cpu:>8.2}");
 }
 
-fn seconds_when_built(tree: &Path, arguments: &str) -> Result<[f64; 2]> {
-    seconds(tree, arguments)?;
-    seconds(tree, arguments)
+fn seconds_when_built(tree: &Path, arguments: &str, ending: Option<&str>) -> Result<[f64; 2]> {
+    seconds(tree, arguments, ending)?;
+    seconds(tree, arguments, ending)
 }
 
 /// Returns the wall time and the CPU time of make.
-fn seconds(tree: &Path, arguments: &str) -> Result<[f64; 2]> {
+fn seconds(tree: &Path, arguments: &str, ending: Option<&str>) -> Result<[f64; 2]> {
     let mut make = Command::new("make");
     Make::clear(&mut make);
-    make.current_dir(tree).env_remove("CARGO_TARGET_DIR").env_remove("DISPLAY");
-    make.args(arguments.split(' ')).stdout(Stdio::null()).stderr(Stdio::null());
+    make.current_dir(tree).args(arguments.split(' ')).env("LC_ALL", "C");
+    for name in ["CARGO_TARGET_DIR", "DISPLAY", "WAYLAND_DISPLAY"] {
+        make.env_remove(name);
+    }
     let began = Instant::now();
-    let used = make.spawn()?.wait4()?.rusage;
-    Ok([began.elapsed(), used.utime + used.stime].map(|time| time.as_secs_f64()))
+    let mut make = make.stdout(Stdio::null()).stderr(Stdio::piped()).spawn()?;
+    let errors = io::read_to_string(make.stderr.take().expect("it is piped"))?;
+    let ResUse { status, rusage } = make.wait4()?;
+    if !ending.map_or(status.success(), |ending| errors.trim_end().ends_with(ending)) {
+        return Err(format!("`make {arguments}` has an unexpected result:\n{errors}").into());
+    }
+    Ok([began.elapsed(), rusage.utime + rusage.stime].map(|time| time.as_secs_f64()))
 }
