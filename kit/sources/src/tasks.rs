@@ -40,8 +40,8 @@ struct Surroundings {
     rest: Vec<TokenTree>,
 }
 
-/// Whether a source may have a task, or may name a file outside its crate that has one. This is much
-/// faster than finding its tokens.
+/// Whether a source may have a task, or may name a file outside its crate that has one. This is
+/// much faster than finding its tokens.
 pub fn may_lead_to_task(text: &str) -> bool {
     [MACRO, COMMENT, "[path", "include!"].iter().any(|mark| text.contains(mark))
 }

@@ -18,6 +18,7 @@ use std::io::{self, BufRead, BufReader, Write};
 use std::ops::RangeInclusive;
 use std::panic::resume_unwind;
 use std::path::Path;
+// Off the record: only the runner and the viewer read a trace.
 use std::thread;
 
 /// The name of the file in the directory of a test's run.
