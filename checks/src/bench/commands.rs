@@ -86,7 +86,7 @@ fn plant(tree: &Path, bug: &str) -> Result<()> {
     let library = tree.join("raft/src/lib.rs");
     let text = fs::read_to_string(&library).map_err(about(&library))?;
     let text = format!("{text}mod planted {{\n{COUNTER_SOURCE}}}\n");
-    Ok(fs::write(&library, text).map_err(about(&library))?)
+    fs::write(&library, text).map_err(about(&library))
 }
 
 fn row(what: &str, [wall, cpu]: [f64; 2]) {
