@@ -1,11 +1,12 @@
-//! The folder `target/lab/records`. A run on real threads cannot be made again, so its record stays
-//! there when the other files of its test are deleted.
+//! The folder `target/lab/records`. A run on real threads cannot be made again, and a seed gives
+//! another run once the code has changed. So a run's record stays there when the other files of its
+//! test are deleted.
 
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-/// This many records of a test survive a later command that runs it.
+/// This many records of each kind survive a later command that runs their test.
 const KEPT_PER_TEST: usize = 10;
 
 #[derive(Debug, Clone)]
@@ -22,9 +23,10 @@ impl KeptRecords {
     /// Adds a record unless it is there already, and returns its path. It replaces no other one.
     pub fn add(&self, record: &Path, test: &str, seed: u64) -> io::Result<PathBuf> {
         fs::create_dir_all(&self.folder)?;
+        let ending = record.extension().unwrap_or_default().display();
         let name = |number| match number {
-            1 => format!("{test}-{seed}.bin"),
-            _ => format!("{test}-{seed}-{number}.bin"),
+            1 => format!("{test}-{seed}.{ending}"),
+            _ => format!("{test}-{seed}-{number}.{ending}"),
         };
         let mut paths = (1..).map(|number| self.folder.join(name(number)));
         let is_same = |path: &Path| fs::read(path).ok() == fs::read(record).ok();
@@ -36,12 +38,18 @@ impl KeptRecords {
         Ok(path)
     }
 
-    /// Removes all but the newest records of a test.
+    /// Removes all but the newest records of a test. Simulated runs, whose records are text, never
+    /// displace those on real threads.
     pub fn remove_old(&self, test: &str) {
+        self.remove_old_with_ending(test, ".bin");
+        self.remove_old_with_ending(test, ".txt");
+    }
+
+    fn remove_old_with_ending(&self, test: &str, ending: &str) {
         let is_of_test = |entry: &fs::DirEntry| {
             let name = entry.file_name().to_string_lossy().into_owned();
             let numbers = name.strip_prefix(test).and_then(|rest| rest.strip_prefix('-'));
-            let numbers = numbers.and_then(|rest| rest.strip_suffix(".bin"));
+            let numbers = numbers.and_then(|rest| rest.strip_suffix(ending));
             numbers.is_some_and(|numbers| numbers.split('-').all(|it| it.parse::<u64>().is_ok()))
         };
         let entries = fs::read_dir(&self.folder).into_iter().flatten().flatten();
