@@ -29,7 +29,9 @@ pub(crate) use testing::limits;
 use crate::isolation::{Confinement, Sandbox};
 use copies::comparison;
 use course::{Course, Error, Result, RunShare};
+use handout::files::root;
 use handout::through::Through;
+use handout::tree::notices_of_left_out;
 use limits::TestLimits;
 use out_folder::Claim;
 use policy::Kind;
@@ -113,13 +115,6 @@ impl Arguments {
         })
     }
 
-    fn through(&self, course: &Course) -> Result<Through> {
-        match &self.through {
-            Some(part) => Through::part(course, part),
-            None => Ok(Through::nothing(course)),
-        }
-    }
-
     fn settings_of_gradebook(&self) -> Settings {
         let text = |path: &PathBuf| path.to_string_lossy().into_owned();
         let settings = [
@@ -135,7 +130,8 @@ impl Arguments {
 pub fn grade(course: &Course, arguments: &Arguments) -> Result<String> {
     let mut rules = arguments.rules(course).map_err(Error::usage)?;
     let limits = TestLimits::read(&rules, |name| env::var_os(name)).map_err(Error::usage)?;
-    let through = arguments.through(course).map_err(Error::usage)?;
+    let through = arguments.through.as_deref().map(|part| Through::part(course, part));
+    let through = through.transpose().map_err(Error::usage)?;
     let parts = rules.graded_parts(course);
     let roster = arguments.read_roster().map_err(Error::usage)?;
     let gradebook =
@@ -179,6 +175,10 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String> {
     };
     let grader = Grader::new(setup, &out, &corrections, arguments.is_forced, arguments.share);
     let graded = grader.grade_all(&works, arguments.jobs.map_or(1, NonZeroUsize::get));
+    if graded.iter().any(|student| !student.is_done) {
+        // The kit may have failed for lack of a file, such as a new test that Git does not track.
+        notices_of_left_out(&root())?.iter().for_each(|notice| eprintln!("{notice}"));
+    }
     if let Some(share) = arguments.share {
         return end_job(share, &graded);
     }
@@ -196,6 +196,7 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String> {
         baseline: &baseline,
     };
     let outcome = finish(&tables, &saved, graded);
+    let through = through.unwrap_or_else(|| comparison::never_graded(course, &parts, &saved));
     let of_copies = comparison::prepare(&works, course, &parts, &through, &out);
     let failed = |why| vec![format!("the search for copies of our solutions failed: {why}")];
     of_copies.unwrap_or_else(failed).iter().for_each(print_notice);

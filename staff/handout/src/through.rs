@@ -69,6 +69,15 @@ impl Through {
         [Through::nothing(course)].into_iter().chain(filled).collect()
     }
 
+    /// Fills in the parts before the first of these, which may also be hunts or parts beyond the
+    /// course.
+    pub fn before(course: &Course, parts: &[&Part]) -> Through {
+        let in_order = parts_of(course).filter(|part| !part.on_request);
+        let earlier =
+            in_order.take_while(|part| parts.iter().all(|it| it.in_course() != part.name));
+        earlier.last().map_or_else(|| Through::nothing(course), |last| Through::up_to(course, last))
+    }
+
     pub fn everything(&self) -> Through {
         Through { filled: self.parts.len(), ..self.clone() }
     }

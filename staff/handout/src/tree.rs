@@ -211,7 +211,7 @@ fn read_tracked(folder: &Path, paths: Vec<PathBuf>) -> Result<Tree> {
 
 /// Returns the notices that name the files of a workspace which no handout gets: the unknown ones,
 /// and those that Git does not track.
-pub(crate) fn notices_of_left_out(workspace: &Path) -> Result<Vec<String>> {
+pub fn notices_of_left_out(workspace: &Path) -> Result<Vec<String>> {
     let (mut known, unknown) = list_known_and_unknown(workspace)?;
     let of_edition = course::edition().own("");
     for folder in [Path::new(bare::CRATES), &of_edition.join(editions::PROVIDED)] {

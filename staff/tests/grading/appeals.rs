@@ -1,7 +1,11 @@
 //! The staff can test one student again, correct points, and learn of public code.
 
 use crate::Office;
+use course::Course;
+use handout::solutions;
+use handout::through::Through;
 use std::fs;
+use std::path::Path;
 
 const HEADINGS: &str = "student,part,points,change,reason\n";
 
@@ -73,4 +77,17 @@ fn only_the_staff_learn_of_public_code() {
     assert_eq!(office.read(&format!("out/.sources/students/ann/{file}")), copy);
     assert!(office.read(&format!("out/.sources/skeleton/guided/{file}")).contains("todo!"));
     assert!(!office.grade("--part=2A ann --through=5A", 0).contains("handed in"));
+}
+
+#[test]
+fn our_code_for_the_parts_before_the_first_deadline_is_no_copy() {
+    let office = Office::with(&[("ann", "// done")]);
+    let file = "raft/src/election.rs";
+    let course = Course::load();
+    let marked = solutions::marked_sources().expect("readable");
+    let given = solutions::sources(&marked, &Through::part(&course, "2A").expect("a part"));
+    office.write(&format!("ann/{file}"), &given.expect("well marked")[Path::new(file)]);
+    assert!(!office.grade("--part=2B ann", 0).contains("handed in"));
+    assert!(office.grade("--part=2A ann", 0).contains("handed in"));
+    assert!(office.grade("--part=2B ann", 0).contains("handed in"));
 }

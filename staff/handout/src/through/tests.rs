@@ -2,7 +2,7 @@
 
 use super::Through;
 use crate::sample::{self, nothing, through};
-use course::Course;
+use course::{Course, Part};
 
 #[test]
 fn a_part_is_named_in_either_case_and_fills_in_those_before_it() {
@@ -44,4 +44,20 @@ fn a_part_on_request_is_filled_in_only_by_its_own_name() {
     assert_eq!(through("1A").filled(), ["1A"]);
     assert_eq!(through("1A").open()[0], "2A");
     assert!(through("2B").everything().open().is_empty());
+}
+
+#[test]
+fn the_parts_before_the_first_of_several_are_filled_in() {
+    let course = Course::load();
+    for (names, filled) in [
+        ("2A 3A", ""),
+        ("3A 2C", "2A 2B"),
+        ("hunt-2B", "2A"),
+        ("beyond-2C 2D", "2A 2B"),
+        ("1A 2B", "2A"),
+    ] {
+        let is_named = |part: &&Part| names.split(' ').any(|name| name == part.name);
+        let parts = Vec::from_iter(course.parts.iter().filter(is_named));
+        assert_eq!(Through::before(&course, &parts).filled().join(" "), filled, "{names}");
+    }
 }

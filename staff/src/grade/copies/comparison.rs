@@ -2,6 +2,7 @@
 //! them, and names the files that are public.
 
 use crate::grade::copies::public_code::{MIN_SOLVED_TOKENS, PublicCode};
+use crate::grade::results::sheet::Grade;
 use crate::grade::students::rows::Work;
 use crate::work_tree::remove;
 use course::{Course, Part, Result};
@@ -16,6 +17,14 @@ const FOLDER: &str = ".sources";
 
 const ADVICE: &str = "copied code does not change the points, and the feedback does not mention \
                       it. If your handout included that code, add its THROUGH to make grade";
+
+/// Returns what the handout may have contained: the parts before the first one that this command or
+/// an earlier one has graded. Students who were given that code must not be accused of copying it.
+pub(crate) fn never_graded(course: &Course, parts: &[&Part], saved: &[Grade]) -> Through {
+    let is_saved = |part: &&Part| saved.iter().any(|grade| grade.part(&part.name).is_some());
+    let graded = course.parts.iter().filter(is_saved).chain(parts.iter().copied());
+    Through::before(course, &Vec::from_iter(graded))
+}
 
 /// Exports the crates that these parts use, and returns the notices about them.
 pub(crate) fn prepare(
