@@ -177,7 +177,7 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String> {
     let graded = grader.grade_all(&works, arguments.jobs.map_or(1, NonZeroUsize::get));
     if graded.iter().any(|student| !student.is_done) {
         // The kit may have failed for lack of a file, such as a new test that Git does not track.
-        notices_of_left_out(&root())?.iter().for_each(|notice| eprintln!("{notice}"));
+        notices_of_left_out(&root()).iter().flatten().for_each(|notice| eprintln!("{notice}"));
     }
     if let Some(share) = arguments.share {
         return end_job(share, &graded);

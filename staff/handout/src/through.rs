@@ -54,8 +54,11 @@ impl Through {
         Through { style, ..self }
     }
 
-    /// Fills in all parts up to `word`. The error says what is wrong with the word.
+    /// Fills in all parts up to `word`, or `none`. The error says what is wrong with the word.
     pub fn part(course: &Course, word: &str) -> Result<Through> {
+        if word == "none" {
+            return Ok(Through::nothing(course));
+        }
         let word = course::our_part(word).unwrap_or(word);
         let named = parts_of(course).find(|part| part.name.eq_ignore_ascii_case(word));
         let last = named.ok_or_else(|| Through::nothing(course).unknown_part(word))?;

@@ -88,6 +88,7 @@ fn our_code_for_the_parts_before_the_first_deadline_is_no_copy() {
     let given = solutions::sources(&marked, &Through::part(&course, "2A").expect("a part"));
     office.write(&format!("ann/{file}"), &given.expect("well marked")[Path::new(file)]);
     assert!(!office.grade("--part=2B ann", 0).contains("handed in"));
+    assert!(office.grade("--part=2B ann --through=none", 0).contains("handed in"));
     assert!(office.grade("--part=2A ann", 0).contains("handed in"));
     assert!(office.grade("--part=2B ann", 0).contains("handed in"));
 }
