@@ -23,7 +23,7 @@ impl KeptRecords {
     /// Adds a record unless it is there already, and returns its path. It replaces no other one.
     pub fn add(&self, record: &Path, test: &str, seed: u64) -> io::Result<PathBuf> {
         fs::create_dir_all(&self.folder)?;
-        let ending = record.extension().unwrap_or_default().display();
+        let ending = if record.extension() == Some("txt".as_ref()) { "txt" } else { "bin" };
         let name = |number| match number {
             1 => format!("{test}-{seed}.{ending}"),
             _ => format!("{test}-{seed}-{number}.{ending}"),
@@ -67,17 +67,19 @@ fn the_newest_records_of_a_test_stay_and_so_do_files_with_other_names() {
     use std::time::{Duration, UNIX_EPOCH};
     let lab = tempfile::tempdir().expect("writable");
     let records = KeptRecords::in_folder(lab.path());
-    let add = |test: &str, second: u64| {
-        let record = lab.path().join(format!("{test}{second}"));
+    let add_named = |name: &str, test: &str, second: u64| {
+        let record = lab.path().join(format!("{test}{second}{name}"));
         fs::write(&record, second.to_string()).expect("writable");
         let file = fs::File::open(&record).expect("readable");
         file.set_modified(UNIX_EPOCH + Duration::from_secs(second)).expect("writable");
         records.add(&record, test, 7).expect("writable")
     };
+    let add = |test: &str, second: u64| add_named("record", test, second);
+    let simulated = Vec::from_iter((21..=31).map(|it| add_named("choices.txt", "basic_2b", it)));
     let others = [add("basic_2b_too", 0), add("basic_2b-mine", 0)];
     let own: Vec<PathBuf> = (1..=12).map(|second| add("basic_2b", second)).collect();
     assert_eq!(add("basic_2b", 12), own[11]);
     records.remove_old("basic_2b");
-    assert!(own[..2].iter().all(|path| !path.exists()));
-    assert!(own[2..].iter().chain(&others).all(|path| path.exists()));
+    assert!(own[..2].iter().chain(&simulated[..1]).all(|path| !path.exists()));
+    assert!(own[2..].iter().chain(&simulated[1..]).chain(&others).all(|path| path.exists()));
 }
