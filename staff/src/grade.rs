@@ -115,6 +115,10 @@ impl Arguments {
         })
     }
 
+    fn through(&self, course: &Course) -> Result<Option<Through>> {
+        self.through.as_deref().map(|part| Through::part(course, part)).transpose()
+    }
+
     fn settings_of_gradebook(&self) -> Settings {
         let text = |path: &PathBuf| path.to_string_lossy().into_owned();
         let settings = [
@@ -130,8 +134,7 @@ impl Arguments {
 pub fn grade(course: &Course, arguments: &Arguments) -> Result<String> {
     let mut rules = arguments.rules(course).map_err(Error::usage)?;
     let limits = TestLimits::read(&rules, |name| env::var_os(name)).map_err(Error::usage)?;
-    let through = arguments.through.as_deref().map(|part| Through::part(course, part));
-    let through = through.transpose().map_err(Error::usage)?;
+    let through = arguments.through(course).map_err(Error::usage)?;
     let parts = rules.graded_parts(course);
     let roster = arguments.read_roster().map_err(Error::usage)?;
     let gradebook =
@@ -175,10 +178,7 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String> {
     };
     let grader = Grader::new(setup, &out, &corrections, arguments.is_forced, arguments.share);
     let graded = grader.grade_all(&works, arguments.jobs.map_or(1, NonZeroUsize::get));
-    if graded.iter().any(|student| !student.is_done) {
-        // The kit may have failed for lack of a file, such as a new test that Git does not track.
-        notices_of_left_out(&root()).iter().flatten().for_each(|notice| eprintln!("{notice}"));
-    }
+    name_missing_files(&graded);
     if let Some(share) = arguments.share {
         return end_job(share, &graded);
     }
@@ -197,10 +197,20 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String> {
     };
     let outcome = finish(&tables, &saved, graded);
     let through = through.unwrap_or_else(|| comparison::never_graded(course, &parts, &saved));
-    let of_copies = comparison::prepare(&works, course, &parts, &through, &out);
-    let failed = |why| vec![format!("the search for copies of our solutions failed: {why}")];
-    of_copies.unwrap_or_else(failed).iter().for_each(print_notice);
+    print_copies(comparison::prepare(&works, course, &parts, &through, &out));
     outcome
+}
+
+fn print_copies(notices: Result<Vec<String>>) {
+    let failed = |why| vec![format!("the search for copies of our solutions failed: {why}")];
+    notices.unwrap_or_else(failed).iter().for_each(print_notice);
+}
+
+/// The kit may have failed for lack of a file, such as a new test that Git does not track.
+fn name_missing_files(graded: &[Graded]) {
+    if graded.iter().any(|student| !student.is_done) {
+        notices_of_left_out(&root()).iter().flatten().for_each(|notice| eprintln!("{notice}"));
+    }
 }
 
 fn notice_of_busy_machine(graded: &[Graded]) -> Option<String> {
