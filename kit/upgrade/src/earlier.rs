@@ -28,6 +28,13 @@ pub(crate) fn had_step_tests(name: &str) -> bool {
     KNOWN.iter().any(|(path, _)| *path == steps_root(name))
 }
 
+/// Whether this was a page of the kit itself, in either language, whose text is now in another one.
+pub(crate) fn is_merged_page(path: &Path) -> bool {
+    let names = ["glossary.md", "hunt.md", "report-labels.md"];
+    let is_in = |folder| names.iter().any(|name| path == Path::new(folder).join(name));
+    is_in("docs") || is_in("docs/zh")
+}
+
 /// Whether a release gave its tests these points.
 pub(crate) fn had_points(points: &BTreeMap<&str, u64>) -> bool {
     let graded = points.iter().filter(|(_, points)| **points > 0);

@@ -195,7 +195,7 @@ fn lost_pages(plan: &Plan, counts_changed_pages: bool) -> Vec<String> {
     let mut lost = Vec::new();
     let mut changed = Vec::new();
     for (path, change) in &plan.changes {
-        if !is_page(path) || !plan.old.files.contains_key(path) {
+        if !is_page(path) || !plan.old.files.contains_key(path) || earlier::is_merged_page(path) {
             continue;
         }
         if change.text.is_none() {
