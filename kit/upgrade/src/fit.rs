@@ -121,12 +121,13 @@ pub(crate) fn check_origin(plan: &mut Plan, is_forced: bool) -> Result<()> {
     let is_foreign = !plan.old.has_solutions() && *origin != plan.new.record.origin;
     // A course may make its handouts in several clones, but a student's clone is not one of them.
     let counts_changed_pages = is_foreign && origin.is_some() && plan.new.is_from_clone;
-    let pages = lost_pages(plan, counts_changed_pages);
-    let losses = [changed_points(plan), pages.clone()].concat();
-    let has_own_points = !earlier::had_points(&points_in(&plan.old.table));
-    let own_losses = if has_own_points { &losses } else { &pages };
+    let losses = [changed_points(plan), lost_pages(plan, counts_changed_pages, |_| false)].concat();
+    let mut own_losses = lost_pages(plan, counts_changed_pages, earlier::is_merged_page);
+    if !earlier::had_points(&points_in(&plan.old.table)) {
+        own_losses.splice(..0, changed_points(plan));
+    }
     if is_foreign && !own_losses.is_empty() && !is_forced {
-        return Err(refusal_of_losses(plan.old, own_losses));
+        return Err(refusal_of_losses(plan.old, &own_losses));
     }
     if is_foreign || !losses.is_empty() {
         plan.changes.values_mut().for_each(|change| change.is_copied = true);
@@ -191,16 +192,16 @@ fn refusal_of_losses(old: &OldTree, losses: &[String]) -> Error {
     ))
 }
 
-fn lost_pages(plan: &Plan, counts_changed_pages: bool) -> Vec<String> {
+fn lost_pages(plan: &Plan, counts_changed_pages: bool, may_go: fn(&Path) -> bool) -> Vec<String> {
     let mut lost = Vec::new();
     let mut changed = Vec::new();
     for (path, change) in &plan.changes {
-        if !is_page(path) || !plan.old.files.contains_key(path) || earlier::is_merged_page(path) {
+        if !is_page(path) || !plan.old.files.contains_key(path) {
             continue;
         }
-        if change.text.is_none() {
+        if change.text.is_none() && !may_go(path) {
             lost.push(format!("{}: the newer version removes this page", path.display()));
-        } else if counts_changed_pages {
+        } else if change.text.is_some() && counts_changed_pages {
             changed.push(format!("{}: the newer version has a different text", path.display()));
         }
     }

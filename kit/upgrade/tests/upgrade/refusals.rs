@@ -38,12 +38,12 @@ fn a_course_may_change_its_own_pages_and_points() {
 
 #[test]
 fn a_page_that_the_kit_has_merged_is_no_sign_of_another_course() {
-    for origin in [Some("theirs"), None] {
+    for origin in [Some("ours"), Some("theirs"), None] {
         let bench = Bench::new();
         let pages = ["docs/hunt.md", "docs/zh/glossary.md"];
         pages.iter().for_each(|page| bench.tree.write(page, "earlier"));
         bench.tree.record(|record| record.origin = origin.map(String::from));
-        bench.upgrade(&["saved a copy of every file that it replaced"]);
+        bench.upgrade(&["docs/hunt.md: the newer version removes"]);
         for page in pages {
             assert!(!bench.tree.0.join(page).exists());
             assert_eq!(bench.tree.text(&format!(".before-upgrade/1/{page}")), "earlier");
