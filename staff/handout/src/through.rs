@@ -56,7 +56,7 @@ impl Through {
 
     /// Fills in all parts up to `word`, or `none`. The error says what is wrong with the word.
     pub fn part(course: &Course, word: &str) -> Result<Through> {
-        if word == "none" {
+        if word.eq_ignore_ascii_case("none") {
             return Ok(Through::nothing(course));
         }
         let word = course::our_part(word).unwrap_or(word);
