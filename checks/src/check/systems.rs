@@ -34,7 +34,7 @@ const BEFORE_FAULTS: &str = "fn ask_for_votes(&self, request: &RequestVote) {";
 /// Each fault, with the words that must name it in simulation and on real threads.
 const FAULTS: [(&str, [&str; 2]); 4] = [
     ("panic", ["panicked at raft/src/election.rs:"; 2]),
-    ("deadlock", ["waits for a lock that it already holds"; 2]),
+    ("deadlock", ["`commit_fault` takes a lock that its thread already holds"; 2]),
     ("loop", ["without reaching a scheduling point", "an endless loop?"]),
     ("overflow", ["/ticker has overflowed its stack"; 2]),
 ];
