@@ -151,7 +151,7 @@ pub fn follow_learner(check: &CheckRun) -> Result<()> {
     watch.wait_for_end()?;
     check_no_process_is_left()?;
     expect(
-        &mut in_wine(&tree, "wine cargo test --test=part_2a"),
+        &mut in_wine(&tree, "wine cargo test -p raft-tests --test part_2a"),
         true,
         "many_elections_2a ... ok",
     )?;
