@@ -25,7 +25,7 @@ const AFTER_A_PANIC: [(&str, bool, &str); 14] = [
     ("log", true, "3 servers are up"),
     ("picture", true, "seed-3/picture.html"),
     (r"picture FILE=target\lab\re_election_2a\seed-3", true, "seed-3/picture.html"),
-    ("events FILE=target/lab/latest/events.jsonl", true, "3 servers"),
+    ("events FILE=target/lab/latest/events.jsonl", false, "records a failure: panicked at"),
     (r"replay RECORD=target\lab\latest\choices.txt", false, "behaved identically"),
     ("hunt-2A N=5 OPTIMIZED=0", false, "cargo lab keep NAME="),
     ("keep NAME=nul", false, "for a device"),
