@@ -80,7 +80,7 @@ jobs:
       - run: cargo test --package labos
       - run: cargo lab learn DIR=../my-raft THROUGH=2B
       - run: cargo lab test TEST="1 2 3 4 5" SEEDS=1 OPTIMIZED=0
-      - run: cargo test --test part_2a
+      - run: cargo test -p raft-tests --test part_2a
         working-directory: ../my-raft
       - run: cargo lab finish-2B
         working-directory: ../my-raft

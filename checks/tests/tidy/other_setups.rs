@@ -33,6 +33,15 @@ fn the_workflows_run_both_tiers_with_one_rust() {
     assert!(nightly.contains(pinned), "nightly.yml lacks {pinned}");
 }
 
+#[test]
+fn the_workflow_types_a_students_cargo_test_as_the_manual_does() {
+    let workflow = read_text(&root().join(".github/workflows/check.yml")).expect("readable");
+    let manual = read_text(&root().join("docs/commands.md")).expect("readable");
+    let mut commands = workflow.lines().filter_map(|line| line.trim().strip_prefix("- run: "));
+    let command = commands.find(|command| command.contains("--test ")).expect("a command");
+    assert!(manual.contains(&format!("`{command}`")), "docs/commands.md lacks `{command}`");
+}
+
 fn read_json(path: &str) -> Value {
     serde_json::from_str(&read_text(&root().join(path)).expect("readable")).expect("valid JSON")
 }
